@@ -239,7 +239,9 @@ class Cleanup {
     if (!found) return found.error();
     if (should_compact_bookies() && found->discovery_error()) return *found->discovery_error();
     bookies_.emplace(std::move(*found));
-    if (auto disk = cleanup::fullest_disk(bookies_->views()); disk && disk->size_bytes > 0) plan_.disk = disk;
+    const detector::ClusterSize cluster{.listed_bookies = plan_.listed_bookies};
+    const std::optional<results::Disk> disk = cleanup::fullest_disk(bookies_->views(), cluster);
+    if (disk && disk->size_bytes > 0) plan_.disk = disk;
     return {};
   }
 

@@ -4,14 +4,12 @@
 
 #include <algorithm>
 
-#include "detector/bookie/disks.h"
-
 namespace tidemark::cleanup {
 
 std::optional<results::Disk> fullest_disk(std::span<const model::BookieView> bookies,
-                                          std::optional<std::int64_t> topic_bytes, std::int64_t omitted_bookies) {
+                                          const detector::ClusterSize& cluster) {
   std::optional<results::Disk> fullest_so_far;
-  for (auto& disk : detector::list_bookie_disks(bookies, /*now=*/0, topic_bytes, omitted_bookies)) {
+  for (auto& disk : detector::list_bookie_disks(bookies, /*now=*/0, cluster)) {
     if (detector::is_index_disk(disk) || !std::ranges::find(bookies, disk.bookie, &model::BookieView::name)->reachable)
       continue;
     if (!fullest_so_far || disk.usage > fullest_so_far->usage) fullest_so_far = std::move(disk);

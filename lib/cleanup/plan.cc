@@ -506,8 +506,8 @@ Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evalu
   plan.created_ms = evaluation.at_ms + snapshot.clock_offset.count();
   plan.cluster = snapshot.defaults.cluster;
   plan.source = options.source;
-  plan.disk =
-      fullest_disk(snapshot.bookies, detector::cluster_topic_bytes(snapshot, evaluation), snapshot.omitted_bookies);
+  if (!snapshot.has_all_bookies) plan.listed_bookies = snapshot.listed_bookies;
+  plan.disk = fullest_disk(snapshot.bookies, detector::cluster_size(snapshot, evaluation));
   plan.include = options.include;
   Planner(snapshot, evaluation, options).fill(plan);
   plan.compaction = detector::ClusterCompactionCheck(snapshot.bookies, plan.frees().disk_bytes);

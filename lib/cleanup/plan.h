@@ -172,6 +172,8 @@ struct Plan {
   TimeMs created_ms = 0;
   std::string cluster;  // the brokers' clusterName; empty if unknown
   PlanSource source;
+  // How many bookies the brokers list. 0 if that is unknown, or if `source` leads to all of them.
+  std::int64_t listed_bookies = 0;
   // The fullest bookie ledger disk, if any bookie reported its usage.
   std::optional<results::Disk> disk;
   DiskTarget disk_target;

@@ -297,6 +297,7 @@ Plan read_plan(const YamlValue& document) {
   plan.source.state = fields.optional("state", parse_utf8_text).value_or("");
   if (fields.has("bookies")) plan.source.bookies = read_bookies(YamlMapReader(fields.peek("bookies")));
   plan.compaction.has_admin_api = fields.required("reached_bookie_admin_api", parse_true_or_false);
+  plan.listed_bookies = fields.optional("listed_bookies", parse_non_negative_count).value_or(0);
   if (fields.has("fullest_disk")) plan.disk = read_disk(YamlMapReader(fields.peek("fullest_disk")));
   if (fields.has("disk_target")) plan.disk_target = read_disk_target(YamlMapReader(fields.peek("disk_target")));
   for (const auto& entry : fields.list("include")) {

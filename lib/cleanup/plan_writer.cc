@@ -134,6 +134,7 @@ std::string source_and_disk_as_yaml(const Plan& plan) {
                           source.bookies.metrics_port, fmt::join(urls, ", "));
   text += fmt::format("reached_bookie_admin_api: {}\n", plan.compaction.has_admin_api);
   text += yaml_line("proxy_url", source.proxy_url);
+  if (plan.listed_bookies > 0) text += fmt::format("listed_bookies: {}\n", plan.listed_bookies);
   if (const auto& disk = plan.disk) {
     // The factor that converts freed bytes, including all replicas, to this disk's usage. For example, 500 GB means
     // that deleting 5 GB from the cluster lowers the disk's usage by one percentage point.

@@ -538,6 +538,8 @@ struct Snapshot {
   bool is_standalone = false;        // `bookies` is empty, because those of Pulsar standalone have no HTTP port
   bool has_all_bookies = false;      // `bookies` has one entry for each bookie in the brokers' list
   std::int64_t omitted_bookies = 0;  // how many of the cluster's bookies clusters[].bookies.urls leaves out
+  // How many bookies the brokers list, including stopped ones that are not decommissioned. 0 if unknown.
+  std::int64_t listed_bookies = 0;
   // The latest writes to the namespaces with each ensemble size.
   std::map<std::int64_t, WriteActivity> writes_by_ensemble;
   bool has_unread_lists = false;  // a list of tenants, namespaces or topics could not be read

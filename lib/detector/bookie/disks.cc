@@ -29,32 +29,20 @@ double bookie_used_bytes(const model::BookieView& bookie) {
   return mean_usage(bookie).value_or(0) * static_cast<double>(bookie.capacity_bytes.value_or(0));
 }
 
-// Returns the fraction of the cluster's topic data that is on registered bookies. An unregistered bookie keeps its
-// copies until autorecovery replaces them, so it counts with an average share, unless the others are known to hold
-// more.
-double share_on_registered_bookies(std::span<const model::BookieView> bookies, std::optional<std::int64_t> topic_bytes,
-                                   std::int64_t omitted_bookies) {
-  const auto unregistered = static_cast<double>(std::ranges::count_if(bookies, &model::BookieView::is_unregistered));
-  if (unregistered == 0) return 1;
-  const auto all = static_cast<double>(std::ssize(bookies) + omitted_bookies);
-  const double assumed_share = 1 - unregistered / all;
-  if (topic_bytes.value_or(0) <= 0) return assumed_share;
-  double live_bytes = 0;
-  for (const model::BookieView& bookie : bookies) {
-    if (!bookie.is_unregistered()) live_bytes += bookie_live_bytes(bookie);
-  }
-  const double measured_share = live_bytes / static_cast<double>(*topic_bytes);
-  return std::clamp(measured_share, assumed_share, 1.0);
+// Returns how many bookies may hold topic data. An unregistered bookie counts until it is decommissioned. The live
+// bytes of the others cannot show that autorecovery has replaced its copies, because they include orphan ledgers.
+std::int64_t count_bookies_with_data(std::span<const model::BookieView> bookies, const ClusterSize& cluster) {
+  return std::max(cluster.listed_bookies, std::ssize(bookies) + cluster.omitted_bookies);
 }
 
-// Returns the fraction of the registered bookies' topic data that is on this bookie. Compares live bytes if all bookies
-// report them, else used disk space, and otherwise assumes equal shares.
+// Returns the fraction of the cluster's topic data that is on this bookie. Compares live bytes if all registered
+// bookies report them, else used disk space, and otherwise assumes equal shares.
 double share_of_stored_data(const model::BookieView& bookie, std::span<const model::BookieView> bookies,
-                            std::int64_t omitted_bookies) {
+                            const ClusterSize& cluster) {
   if (bookie.is_unregistered()) return 0;
   auto registered = bookies | std::views::filter(std::not_fn(&model::BookieView::is_unregistered));
   const auto count = static_cast<double>(std::ranges::distance(registered));
-  const double equal_share = 1 / (count + static_cast<double>(omitted_bookies));
+  const double equal_share = 1 / static_cast<double>(count_bookies_with_data(bookies, cluster));
   for (const auto size_of : {bookie_live_bytes, bookie_used_bytes}) {
     if (std::ranges::any_of(registered, [&](const auto& one) { return size_of(one) <= 0; })) continue;
     double total_bytes = 0;
@@ -117,24 +105,24 @@ bool stops_writes(const model::BookieView& bookie, const std::function<bool(std:
   return stops_on_any_disk(bookie) || all_full(bookie.dir_usage_ratio) || all_full(bookie.index_usage_ratio);
 }
 
-std::optional<std::int64_t> cluster_topic_bytes(const model::Snapshot& snapshot,
-                                                const results::Evaluation& evaluation) {
-  if (!snapshot.covers_all_topics()) return std::nullopt;
-  return evaluation.totals().topics.disk_bytes();
+ClusterSize cluster_size(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  ClusterSize cluster{.listed_bookies = snapshot.listed_bookies, .omitted_bookies = snapshot.omitted_bookies};
+  if (snapshot.covers_all_topics()) cluster.topic_bytes = evaluation.totals().topics.disk_bytes();
+  return cluster;
 }
 
 std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> bookies, TimeMs now,
-                                             std::optional<std::int64_t> topic_bytes, std::int64_t omitted_bookies) {
-  const auto writable =
-      omitted_bookies + std::ranges::count_if(bookies, [&](const auto& one) { return receives_writes(one, now); });
+                                             const ClusterSize& cluster) {
+  const auto is_writable = [&](const model::BookieView& bookie) { return receives_writes(bookie, now); };
+  const std::int64_t writable = cluster.omitted_bookies + std::ranges::count_if(bookies, is_writable);
+  const auto topic_bytes = static_cast<double>(cluster.topic_bytes.value_or(0));
   const bool reaches_some_bookie = std::ranges::any_of(bookies, &model::BookieView::reachable);
-  const double registered_share = share_on_registered_bookies(bookies, topic_bytes, omitted_bookies);
   std::vector<results::Disk> disks;
   for (const auto& bookie : bookies) {
     // A firewall that rejects connections would reject those to the other bookies too.
     const bool is_stopped = bookie.refuses_connection && reaches_some_bookie;
     const bool may_fill_unseen = !bookie.reachable && !is_stopped && bookie.read_ms;
-    const double old_share = registered_share * share_of_stored_data(bookie, bookies, omitted_bookies);
+    const double old_share = share_of_stored_data(bookie, bookies, cluster);
     const auto new_share = receives_writes(bookie, now) ? 1 / static_cast<double>(writable) : 0;
     const auto dirs = static_cast<double>(bookie.dir_usage_ratio.size());
     for (const auto& [dir, usage] : all_directories(bookie)) {
@@ -143,9 +131,8 @@ std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> 
       if (is_index_disk(disk)) continue;
       disk.compaction_threshold = bookie.compaction.assumed_major_threshold();
       const bool is_reported = bookie.capacity_bytes > 0;
-      disk.size_bytes = is_reported
-                            ? static_cast<double>(*bookie.capacity_bytes) / dirs
-                            : min_ledger_disk_bytes(bookie, old_share * static_cast<double>(topic_bytes.value_or(0)));
+      disk.size_bytes = is_reported ? static_cast<double>(*bookie.capacity_bytes) / dirs
+                                    : min_ledger_disk_bytes(bookie, old_share * topic_bytes);
       if (disk.size_bytes == 0) continue;
       disk.size_estimated = !is_reported;
       if (bookie.live_bytes > 0) disk.live_usage = std::min(usage, bookie_live_bytes(bookie) / dirs / disk.size_bytes);

@@ -45,15 +45,21 @@ bool stops_on_any_disk(const model::BookieView& bookie);
 // if stops_on_any_disk().
 bool stops_writes(const model::BookieView& bookie, const std::function<bool(std::string_view dir)>& fills);
 
-// Returns the total size of all topics, including replicas, or nullopt if the poll covers only some topics.
-std::optional<std::int64_t> cluster_topic_bytes(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
+// How much topic data a cluster has, and how many bookies share it.
+struct ClusterSize {
+  // The total size of all topics, including replicas. Empty if the poll covers only some topics.
+  std::optional<std::int64_t> topic_bytes = {};
+  std::int64_t listed_bookies = 0;   // see model::Snapshot
+  std::int64_t omitted_bookies = 0;  // see model::Snapshot
+};
+
+ClusterSize cluster_size(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
 
 // Returns every directory whose usage is known, sorted like `bookies`. Assumes BookKeeper's default placement, which
 // spreads new ledgers evenly over the writable bookies and their directories, and that a bookie's disks have equal
-// sizes. `topic_bytes` is cluster_topic_bytes(), from which missing sizes are estimated. `omitted_bookies` more bookies
-// share the data.
+// sizes. Missing sizes are estimated from `cluster.topic_bytes`.
 std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> bookies, TimeMs now,
-                                             std::optional<std::int64_t> topic_bytes, std::int64_t omitted_bookies);
+                                             const ClusterSize& cluster);
 
 // Returns the disk's usage after `freed` bytes of the cluster's topic data, counting all copies, are deleted and
 // compacted. Returns nullopt if the disk size is unknown.

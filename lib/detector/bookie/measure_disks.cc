@@ -52,8 +52,8 @@ results::MeasuredDisks measure_disks(const model::Snapshot& snapshot, const hist
   measured.mean_usage = cluster_usage(snapshot);
   measured.uncounted_live_bytes = uncounted_live_bytes(snapshot, evaluation);
 
-  const std::vector<results::Disk> directories = list_bookie_disks(
-      snapshot.bookies, snapshot.at_ms, cluster_topic_bytes(snapshot, evaluation), snapshot.omitted_bookies);
+  const ClusterSize cluster = cluster_size(snapshot, evaluation);
+  const std::vector<results::Disk> directories = list_bookie_disks(snapshot.bookies, snapshot.at_ms, cluster);
   const auto stopped_collectors = find_stopped_collectors(snapshot, evaluation);
   for (const model::BookieView& bookie : snapshot.bookies) {
     results::BookieDisks& disks = measured.bookies.emplace_back();

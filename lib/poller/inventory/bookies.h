@@ -31,6 +31,8 @@ class Bookies {
 
   // Stores the bookie `ids` that the brokers list. Drops the state of bookies that are no longer listed.
   void set_listed_bookies(const std::vector<std::string>& ids);
+  // Returns how many bookies the brokers list, or 0 if their list was not read.
+  std::int64_t listed_count() const { return std::ssize(listed_hosts_); }
   // Whether views() has one entry for each bookie that the brokers list.
   bool has_all_listed_bookies() const { return !bookies_.empty() && bookies_.size() == listed_hosts_.size(); }
   // Returns how many more bookies the cluster has than views(). The brokers' list includes bookies that no longer run,

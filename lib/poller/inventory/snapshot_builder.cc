@@ -141,7 +141,10 @@ void add_bookies(ClusterState& state, model::Snapshot& snapshot) {
   if (snapshot.is_standalone) return;
   snapshot.bookies = state.bookies.views();
   snapshot.has_all_bookies = state.bookies.has_all_listed_bookies();
-  if (state.topology.shared_bookie_host().empty()) snapshot.omitted_bookies = state.bookies.omitted_count();
+  if (state.topology.shared_bookie_host().empty()) {
+    snapshot.omitted_bookies = state.bookies.omitted_count();
+    snapshot.listed_bookies = state.bookies.listed_count();
+  }
   // If no bookie responds, Tidemark may just have no network route to them. Report them all as down only if a broker
   // responds. A one-time scan never does so, because its bookie addresses may come from a state file written in another
   // network.

@@ -96,61 +96,34 @@ TEST_CASE("the copies on an unregistered bookie are not freed on the other booki
   // Three disks of 100 GB each held 60 GB of the topics' 180 GB, when the third bookie stopped.
   TestCluster cluster;
   std::vector<model::BookieView>& bookies = cluster.snapshot.bookies;
-  const auto store_on_each = [&](std::int64_t gb) {
-    for (model::BookieView& bookie : bookies | std::views::take(2)) {
-      bookie.live_bytes = gb * kGb;
-      bookie.dir_usage_ratio["_data"] = static_cast<double>(gb) / 100;
-    }
-  };
-  store_on_each(60);
-  bookies.push_back({.name = "bookie-3:8000", .status = -1});
-  std::optional<std::int64_t> topic_bytes = 180 * kGb;
-  const auto usage_after_freeing_half = [&] {
-    const std::vector<results::Disk> disks = detector::list_bookie_disks(bookies, kStart, topic_bytes, 0);
-    return detector::usage_after_freeing(disks.front(), 90.0 * kGb).value();
-  };
-  CHECK(is_about(usage_after_freeing_half(), 0.3, 0.001));
-
-  SECTION("autorecovery has moved its copies to the other bookies") {
-    store_on_each(90);
-    CHECK(is_about(usage_after_freeing_half(), 0.45, 0.001));
+  for (model::BookieView& bookie : bookies) {
+    bookie.live_bytes = 60 * kGb;
+    bookie.dir_usage_ratio["_data"] = 0.6;
   }
+  bookies.push_back({.name = "bookie-3:8000", .status = -1});
+  detector::ClusterSize size{.topic_bytes = 180 * kGb, .listed_bookies = 3};
+
+  SECTION("half of the live bytes are in orphan ledgers") { size.topic_bytes = 90 * kGb; }
   SECTION("the live bytes are unknown") {
     for (model::BookieView& bookie : bookies) bookie.live_bytes.reset();
-    CHECK(is_about(usage_after_freeing_half(), 0.3, 0.001));
   }
-  SECTION("only some topics are monitored") {
-    topic_bytes.reset();
-    CHECK(is_about(usage_after_freeing_half(), 0.3, 0.001));
+  SECTION("the disk sizes are estimated") {
+    for (model::BookieView& bookie : bookies) bookie.capacity_bytes.reset();
   }
-}
+  SECTION("only some topics are monitored") { size.topic_bytes.reset(); }
+  SECTION("the brokers' list of bookies is unknown") { size.listed_bookies = 0; }
+  SECTION("the bookie is not monitored") { bookies.pop_back(); }
 
-TEST_CASE("an unregistered bookie does not change the estimated size of the other disks") {
-  // Three disks of 100 GB each held 60 GB of the topics' 180 GB, when the third bookie stopped.
-  const std::int64_t stored_gb = GENERATE(60, 90);  // before and after autorecovery
-  TestCluster cluster;
-  std::vector<model::BookieView>& bookies = cluster.snapshot.bookies;
-  for (model::BookieView& bookie : bookies) {
-    bookie.capacity_bytes.reset();
-    bookie.live_bytes = stored_gb * kGb;
-    bookie.dir_usage_ratio["_data"] = static_cast<double>(stored_gb) / 100;
-  }
-  bookies.push_back({.name = "bookie-3:8000", .status = -1});
-
-  const results::Disk disk = detector::list_bookie_disks(bookies, kStart, 180 * kGb, 0).front();
-  CHECK(disk.size_estimated);
+  const results::Disk disk = detector::list_bookie_disks(bookies, kStart, size).front();
   CHECK(is_about(disk.size_bytes, 100.0 * kGb, 0.001));
+  CHECK(is_about(detector::usage_after_freeing(disk, 90.0 * kGb).value(), 0.3, 0.001));
 }
 
 TEST_CASE("a disk whose size is estimated too low does not page against its last day") {
-  // The disks have five days left. Two replaced bookies are still listed, and no live bytes show that they hold no
-  // data.
+  // The disks have five days left. Two replaced bookies are still listed, but hold no data.
   TestCluster cluster;
   std::vector<model::BookieView>& bookies = cluster.snapshot.bookies;
-  for (model::BookieView& bookie : bookies) {
-    bookie.capacity_bytes.reset();
-    bookie.live_bytes.reset();
-  }
+  for (model::BookieView& bookie : bookies) bookie.capacity_bytes.reset();
   const Evaluated evaluated = cluster.watch(2, [&](double day) {
     cluster.usage = 0.74 + 0.03 * day;
     cluster.topics.front().stored_days = cluster.usage / 0.03;
