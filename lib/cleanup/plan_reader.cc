@@ -267,6 +267,8 @@ results::Disk read_disk(YamlMapReader fields) {
   const auto bytes =
       fields.optional(disk.size_estimated ? "estimated_bytes_per_disk" : "bytes_per_disk", parse_non_negative_count);
   if (bytes > 0) disk.usage_per_old_byte = 1 / static_cast<double>(*bytes);
+  disk.live_usage = fields.optional("live_usage", parse_usage_ratio);
+  disk.compaction_threshold = model::Compaction().assumed_major_threshold();
   fields.reject_unread_keys({});
   return disk;
 }

@@ -140,9 +140,12 @@ std::string source_and_disk_as_yaml(const Plan& plan) {
     // that deleting 5 GB from the cluster lowers the disk's usage by one percentage point.
     const auto bytes_per_full_disk =
         disk->usage_per_old_byte > 0 ? std::optional(rounded(1 / disk->usage_per_old_byte)) : std::nullopt;
-    text += fmt::format("fullest_disk: {{bookie: {}, usage: {:.4f}, {}: {}}}\n", yaml_string(disk->bookie), disk->usage,
-                        disk->size_estimated ? "estimated_bytes_per_disk" : "bytes_per_disk",
-                        yaml_number(bytes_per_full_disk));
+    const std::string_view size_key = disk->size_estimated ? "estimated_bytes_per_disk" : "bytes_per_disk";
+    std::string fields = fmt::format("bookie: {}, usage: {:.4f}, {}: {}", yaml_string(disk->bookie), disk->usage,
+                                     size_key, yaml_number(bytes_per_full_disk));
+    // The cleanup measures a disk again only if its bookie reports the size.
+    if (disk->size_estimated && disk->live_usage) fields += fmt::format(", live_usage: {:.4f}", *disk->live_usage);
+    text += fmt::format("fullest_disk: {{{}}}\n", fields);
   }
   if (const DiskTarget& target = plan.disk_target; target.usage_without_main_causes) {
     const std::string usage = target.usage ? fmt::format("{:.4f}", *target.usage) : "null";

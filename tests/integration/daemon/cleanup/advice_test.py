@@ -5,6 +5,7 @@ import json
 import pytest
 
 from integration.daemon.cleanup.plan_file import PODS, LongTopic, abandoned, after_removal, live
+from support.daily_topic import DailyTopic
 from support.fake_bookie import Bookie
 from support.fake_broker import BROKER_STATS, NAMESPACE, TOPOLOGY, Subscription, Topic, topic_name
 from support.program import run
@@ -45,6 +46,26 @@ def test_copies_on_a_stopped_bookie_are_not_freed_on_the_others(cleanup, broker,
         cleanup.plan(LongTopic("orders", abandoned("old", 1950), live()), arguments=arguments)
         for text in (cleanup.summary, cleanup.run().out):
             assert "would leave it about 55% full," in text
+
+
+@pytest.mark.parametrize(
+    "live_gb, estimate",
+    [
+        (10, "would leave it about 52% full, if it holds only topic data."),
+        (20, "It may stay as full, because with majorCompactionThreshold=0.5,"),
+    ],
+)
+def test_plan_and_dry_run_agree_without_the_admin_api(cleanup, broker, live_gb, estimate):
+    """The removal frees 7 of the topic's 20 GB."""
+    broker.configuration.update(managedLedgerDefaultEnsembleSize="1", managedLedgerDefaultWriteQuorum="1")
+    with Bookie(80) as bookie:
+        bookie.override("/api/v1/.*", status=404)
+        bookie.live_bytes = live_gb * 10**9
+        slow = Subscription("slow", consumers=1, backlog=1250)
+        topic = DailyTopic("orders", abandoned("old", 1950), slow, gb=1)
+        cleanup.plan(topic, arguments=[f"--set=clusters.0.bookies.urls.0={bookie.url}"])
+        for text in (cleanup.summary, cleanup.run().out):
+            assert estimate in text
 
 
 def test_plan_says_that_disk_usage_cannot_be_estimated_without_bookies(cleanup):
