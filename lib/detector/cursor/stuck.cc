@@ -60,7 +60,10 @@ bool has_replaced_failed_consumer(const CursorContext& c) {
   if (c.last_state_was(model::State::kUnackedBlocked) && has_reconnected) return true;
   // The backlog is sampled only while a consumer is connected.
   const std::optional<history::Sample> sample = c.history.backlog.samples.oldest();
-  return sample && is_before(sample->at, connected_ms);
+  if (!sample) return false;
+  // A sample has the start time of its poll, so it may show a consumer that connected during that poll.
+  const TimeMs poll_end_ms = sample->at + c.snapshot.interval.count();
+  return is_before(poll_end_ms, connected_ms);
 }
 
 }  // namespace

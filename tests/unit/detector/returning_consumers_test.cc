@@ -102,6 +102,21 @@ TEST_CASE("a crashing consumer gets a warning although every poll finds it conne
   CHECK(crashing.run_until(20, reconnect).symptom == model::Symptom::kKeepsReconnecting);
 }
 
+TEST_CASE("a consumer that returns during a poll is not reported as crashing") {
+  DailyLedgers returned;
+  returned.acknowledge_before(1);
+  returned.cursor.backlog_entries = 100;
+  REQUIRE(returned.run_until(20).state == State::kAbandoned);
+
+  // A response has the start time of its poll, so the consumer seems to have connected after it was seen.
+  const TimeMs poll_start_ms = returned.now + kHour;
+  returned.cursor.connected_since_ms = returned.cursor.flow_ms = poll_start_ms + 1000;
+  returned.topic.stats_at_ms = poll_start_ms;
+  const CursorReading connected{.mark_delete = returned.position, .consumers = 1};
+  CHECK(returned.poll(poll_start_ms, connected).cursors.at(0).state == State::kOk);
+  CHECK(returned.poll(poll_start_ms + kMinute, connected).cursors.at(0).state == State::kOk);
+}
+
 TEST_CASE("only the second visit to an abandoned subscription is reported as a crashing consumer") {
   DailyLedgers visited;
   visited.acknowledge_before(1);
