@@ -131,7 +131,7 @@ class Standalone:
     def has_failed_stats_update(self):
         """True if the broker has logged an exception that made its broker stats invalid JSON until the next update.
 
-        Pulsar 4.0.7 can throw one if a topic is unloaded while the broker estimates its backlog size.
+        Pulsar 4.0.7 has thrown one while it computed the stats of a topic under load.
         """
         log = (self.folder / "broker.log").read_text(errors="replace")
         return any(message in log for message in STATS_UPDATE_ERRORS)
