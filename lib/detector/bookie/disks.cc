@@ -35,18 +35,23 @@ std::int64_t count_bookies_with_data(std::span<const model::BookieView> bookies,
   return std::max(cluster.listed_bookies, std::ssize(bookies) + cluster.omitted_bookies);
 }
 
-// Returns the fraction of the cluster's topic data that is on this bookie. Compares live bytes if all registered
-// bookies report them, else used disk space, and otherwise assumes equal shares.
+bool is_measured(const model::BookieView& bookie) {
+  return !bookie.is_unregistered() && !bookie.dir_usage_ratio.empty();
+}
+
+// Returns the fraction of the cluster's topic data that is on this bookie. Compares live bytes if all measured
+// bookies report them, else used disk space, and otherwise assumes equal shares. Each other bookie is assumed to hold
+// an average share, so the result does not depend on why it was not measured.
 double share_of_stored_data(const model::BookieView& bookie, std::span<const model::BookieView> bookies,
                             const ClusterSize& cluster) {
-  if (bookie.is_unregistered()) return 0;
-  auto registered = bookies | std::views::filter(std::not_fn(&model::BookieView::is_unregistered));
-  const auto count = static_cast<double>(std::ranges::distance(registered));
+  if (!is_measured(bookie)) return 0;
+  auto measured = bookies | std::views::filter(is_measured);
+  const auto count = static_cast<double>(std::ranges::distance(measured));
   const double equal_share = 1 / static_cast<double>(count_bookies_with_data(bookies, cluster));
   for (const auto size_of : {bookie_live_bytes, bookie_used_bytes}) {
-    if (std::ranges::any_of(registered, [&](const auto& one) { return size_of(one) <= 0; })) continue;
+    if (std::ranges::any_of(measured, [&](const auto& one) { return size_of(one) <= 0; })) continue;
     double total_bytes = 0;
-    for (const model::BookieView& one : registered) total_bytes += size_of(one);
+    for (const model::BookieView& one : measured) total_bytes += size_of(one);
     const double mean_bytes = total_bytes / count;
     return equal_share * size_of(bookie) / mean_bytes;
   }

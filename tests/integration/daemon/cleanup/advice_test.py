@@ -30,22 +30,27 @@ def test_plan_and_confirmation_estimate_the_fullest_disk(cleanup, broker):
 
 
 @pytest.mark.parametrize("urls_list_it", [True, False], ids=["in the URLs", "omitted from the URLs"])
-def test_copies_on_a_stopped_bookie_are_not_freed_on_the_others(cleanup, broker, urls_list_it):
-    """Each of three disks of 50 GB holds a third of the leak's 38 GB. The rest of their live data is in no topic."""
+@pytest.mark.parametrize("second_gb, percent_left", [(40, 55), (20, 46)], ids=["even bookies", "uneven bookies"])
+def test_copies_on_a_stopped_bookie_are_not_freed_on_the_others(cleanup, broker, urls_list_it, second_gb, percent_left):
+    """The stopped bookie holds a third of the leak's 38 GB, and two disks of 50 GB share the rest by their live data.
+
+    The rest of their live data is in no topic.
+    """
     broker.configuration.update(managedLedgerDefaultEnsembleSize="2", managedLedgerDefaultWriteQuorum="2")
     running = ["127.0.0.1:3181", "127.0.0.1:3182"]
     listed = [{"bookieId": one} for one in [*running, "127.0.0.9:3181"]]
     broker.override(TOPOLOGY["bookies"], body=json.dumps({"bookies": listed}))
-    with Bookie(80) as first, Bookie(80) as second:
+    with Bookie(80) as first, Bookie(2 * second_gb) as second:
+        first.live_bytes = 40 * 10**9
+        second.live_bytes = second_gb * 10**9
         for bookie in first, second:
             bookie.configuration["majorCompactionThreshold"] = "0.8"
-            bookie.live_bytes = 40 * 10**9
             bookie.list_as_registered(*running)
         urls = [first.url, second.url, "http://127.0.0.9:1"] if urls_list_it else [first.url, second.url]
         arguments = [f"--set=clusters.0.bookies.urls.{i}={url}" for i, url in enumerate(urls)]
         cleanup.plan(LongTopic("orders", abandoned("old", 1950), live()), arguments=arguments)
         for text in (cleanup.summary, cleanup.run().out):
-            assert "would leave it about 55% full," in text
+            assert f"would leave it about {percent_left}% full," in text
 
 
 @pytest.mark.parametrize(

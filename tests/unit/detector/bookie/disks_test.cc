@@ -119,6 +119,21 @@ TEST_CASE("the copies on an unregistered bookie are not freed on the other booki
   CHECK(is_about(detector::usage_after_freeing(disk, 90.0 * kGb).value(), 0.3, 0.001));
 }
 
+TEST_CASE("a bookie that was not measured holds an average share, whatever the reason") {
+  TestCluster cluster;
+  std::vector<model::BookieView>& bookies = cluster.snapshot.bookies;
+  for (model::BookieView& bookie : bookies) bookie.dir_usage_ratio["_data"] = 0.9;
+  bookies[0].live_bytes = 30 * kGb;
+  bookies[1].live_bytes = 90 * kGb;
+  SECTION("it is unregistered") { bookies.push_back({.name = "bookie-3:8000", .status = -1}); }
+  SECTION("it has never responded") { bookies.push_back({.name = "bookie-3:8000"}); }
+  SECTION("it is not monitored") {}
+
+  // The first disk of 100 GB holds a sixth of the data.
+  const results::Disk disk = detector::list_bookie_disks(bookies, kStart, {.listed_bookies = 3}).front();
+  CHECK(is_about(detector::usage_after_freeing(disk, 60.0 * kGb).value(), 0.8, 0.001));
+}
+
 TEST_CASE("a disk whose size is estimated too low does not page against its last day") {
   // The disks have five days left. Two replaced bookies are still listed, but hold no data.
   TestCluster cluster;
