@@ -231,6 +231,8 @@ class Cleanup {
     return true;
   }
 
+  detector::ClusterSize cluster_size() const { return {.listed_bookies = plan_.listed_bookies}; }
+
   // Finds and reads the bookies, even without --compact: removing subscriptions can make a bookie compact on its own.
   Result<void> find_bookies() {
     Result<cleanup::BookieRecords> records = cleanup::read_bookie_records(audit_log_path());
@@ -239,8 +241,7 @@ class Cleanup {
     if (!found) return found.error();
     if (should_compact_bookies() && found->discovery_error()) return *found->discovery_error();
     bookies_.emplace(std::move(*found));
-    const detector::ClusterSize cluster{.listed_bookies = plan_.listed_bookies};
-    const std::optional<results::Disk> disk = cleanup::fullest_disk(bookies_->views(), cluster);
+    const std::optional<results::Disk> disk = cleanup::fullest_disk(bookies_->views(), cluster_size());
     if (disk && disk->size_bytes > 0) plan_.disk = disk;
     return {};
   }
@@ -254,7 +255,7 @@ class Cleanup {
     }
     if (!should_compact_bookies() && removal.subscriptions == 0) return std::string();
     if (const auto read = bookies_->read_for_guards(); !read) return read.error();
-    bookies_->predict_usage_after_removal(removal.frees.disk_bytes);
+    bookies_->predict_usage_after_removal(cluster_size(), removal.frees.disk_bytes);
     std::string text = missing_bookies_note(*bookies_);
     if (arguments_.compact)
       text += should_compact_bookies() ? compaction_preview(*bookies_) : std::string(kClusterUnproven);

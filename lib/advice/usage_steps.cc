@@ -324,7 +324,10 @@ class StepBuilder {
           fmt::format("This removal frees no space yet{}.", stops_growth ? ", but stops the growth" : "");
       return;
     }
-    const detector::ClusterCompactionCheck compaction(registered_bookies(situation_), freed.now.disk_bytes);
+    const detector::ClusterSize cluster = detector::cluster_size(situation_.snapshot, situation_.evaluation);
+    const detector::FreedByBookie freed_by_bookie =
+        detector::divide_freed_bytes(situation_.snapshot.bookies, cluster, freed.now.disk_bytes);
+    const detector::ClusterCompactionCheck compaction(registered_bookies(situation_), freed_by_bookie);
     if (headroom_ == DiskHeadroom::kAtRisk && compaction.has_admin_api && !compaction.refusals.empty()) {
       step.remedy.reason = "The space is then freed by a compaction, which is not safe yet; the plan says what to do.";
       return;

@@ -507,10 +507,13 @@ Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evalu
   plan.cluster = snapshot.defaults.cluster;
   plan.source = options.source;
   if (!snapshot.has_all_bookies) plan.listed_bookies = snapshot.listed_bookies;
-  plan.disk = fullest_disk(snapshot.bookies, detector::cluster_size(snapshot, evaluation));
+  const detector::ClusterSize cluster = detector::cluster_size(snapshot, evaluation);
+  plan.disk = fullest_disk(snapshot.bookies, cluster);
   plan.include = options.include;
   Planner(snapshot, evaluation, options).fill(plan);
-  plan.compaction = detector::ClusterCompactionCheck(snapshot.bookies, plan.frees().disk_bytes);
+  const detector::FreedByBookie freed =
+      detector::divide_freed_bytes(snapshot.bookies, cluster, plan.frees().disk_bytes);
+  plan.compaction = detector::ClusterCompactionCheck(snapshot.bookies, freed);
   if (!snapshot.selection_note.empty()) plan.notes.push_back(snapshot.selection_note);
   for (const auto& finding : evaluation.findings) {
     if (finding.rule == "stale_topic_metadata")

@@ -201,10 +201,12 @@ bool BookieSet::depends_on_freed_bytes() const {
   });
 }
 
-void BookieSet::predict_usage_after_removal(std::int64_t freed_bytes) {
-  const auto cluster = views();
-  for (auto& bookie : bookies_)
-    bookie.predict_usage_after_removal(detector::bytes_freed_on_bookie(bookie.latest().view, cluster, freed_bytes));
+void BookieSet::predict_usage_after_removal(const detector::ClusterSize& cluster, std::int64_t freed_bytes) {
+  const detector::FreedByBookie freed = detector::divide_freed_bytes(views(), cluster, freed_bytes);
+  for (BookieCompactor& bookie : bookies_) {
+    const std::int64_t bytes = freed.at(bookie.latest().view.name);
+    bookie.predict_usage_after_removal(bytes);
+  }
 }
 
 // clusters[].bookies.urls can be out of date, and a removal also affects the bookies that it omits.

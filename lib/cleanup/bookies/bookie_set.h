@@ -10,6 +10,7 @@
 #include "cleanup/apply/audit_log.h"
 #include "cleanup/bookies/bookie_compactor.h"
 #include "config/settings.h"
+#include "detector/bookie/disks.h"
 #include "model/snapshot.h"
 
 namespace tidemark::cleanup {
@@ -57,7 +58,7 @@ class BookieSet {
   bool depends_on_freed_bytes() const;
   // Tells each bookie's safety check its share of the `freed_bytes` that removing the subscriptions will free.
   // `freed_bytes` includes all replicas.
-  void predict_usage_after_removal(std::int64_t freed_bytes);
+  void predict_usage_after_removal(const detector::ClusterSize& cluster, std::int64_t freed_bytes);
 
   // Names the bookies that the configuration, the brokers or the audit logs know, but that are no longer in the
   // cluster. The others may hold the only copy of their data. Call read_for_guards() first.

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <ranges>
 
+#include "base/rounded.h"
 #include "detector/constants.h"
 
 namespace tidemark::detector {
@@ -114,6 +115,16 @@ ClusterSize cluster_size(const model::Snapshot& snapshot, const results::Evaluat
   ClusterSize cluster{.listed_bookies = snapshot.listed_bookies, .omitted_bookies = snapshot.omitted_bookies};
   if (snapshot.covers_all_topics()) cluster.topic_bytes = evaluation.totals().topics.disk_bytes();
   return cluster;
+}
+
+FreedByBookie divide_freed_bytes(std::span<const model::BookieView> bookies, const ClusterSize& cluster,
+                                 std::int64_t freed_bytes) {
+  FreedByBookie freed;
+  for (const model::BookieView& bookie : bookies) {
+    const double share = share_of_stored_data(bookie, bookies, cluster);
+    freed[bookie.name] = rounded(share * static_cast<double>(freed_bytes));
+  }
+  return freed;
 }
 
 std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> bookies, TimeMs now,

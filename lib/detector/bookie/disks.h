@@ -55,6 +55,14 @@ struct ClusterSize {
 
 ClusterSize cluster_size(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
 
+// The bytes that each bookie loses, by its name.
+using FreedByBookie = std::map<std::string, std::int64_t>;
+
+// Divides the cluster's `freed_bytes`, which include all replicas, by each bookie's share of the stored data. The sum
+// is lower if a bookie was not measured, because that bookie keeps an average share.
+FreedByBookie divide_freed_bytes(std::span<const model::BookieView> bookies, const ClusterSize& cluster,
+                                 std::int64_t freed_bytes);
+
 // Returns every directory whose usage is known, sorted like `bookies`. Assumes BookKeeper's default placement, which
 // spreads new ledgers evenly over the writable bookies and their directories, and that a bookie's disks have equal
 // sizes. Missing sizes are estimated from `cluster.topic_bytes`.

@@ -9,7 +9,6 @@
 
 #include "base/rounded.h"
 #include "base/units.h"
-#include "detector/bookie/disks.h"
 #include "detector/bookie/garbage.h"
 #include "detector/compaction/ledger_disks.h"
 #include "model/results/forecast.h"
@@ -319,18 +318,6 @@ std::optional<std::int64_t> bytes_outside_entry_logs(const model::BookieView& bo
   return std::max<std::int64_t>(0, rounded(used_bytes(bookie)) - closed_logs);
 }
 
-std::int64_t bytes_freed_on_bookie(const model::BookieView& bookie, std::span<const model::BookieView> cluster,
-                                   std::int64_t freed_bytes) {
-  if (bookie.is_unregistered()) return 0;
-  const auto used = used_bytes(bookie);
-  double cluster_used = 0;
-  // If another bookie does not report its used space, assume that it uses as much as `bookie`.
-  for (const model::BookieView& one : cluster) {
-    if (!one.is_unregistered()) cluster_used += one.has_admin_api() ? used_bytes(one) : used;
-  }
-  return cluster_used > 0 ? rounded(static_cast<double>(freed_bytes) * used / cluster_used) : 0;
-}
-
 // A major compaction leaves only entry logs whose share of live data is at least `max_live_share`, so the logs then
 // take at most (live bytes / max_live_share).
 std::optional<double> usage_after_compaction(const model::BookieView& bookie, std::int64_t freed_bytes,
@@ -387,11 +374,12 @@ std::vector<std::string> merge_bookie_notes(std::span<const BookieNote> notes) {
   return lines;
 }
 
-ClusterCompactionCheck::ClusterCompactionCheck(std::span<const model::BookieView> bookies, std::int64_t freed_bytes) {
+ClusterCompactionCheck::ClusterCompactionCheck(std::span<const model::BookieView> bookies, const FreedByBookie& freed) {
   std::vector<BookieNote> notes;
   for (const auto& bookie : bookies) {
-    auto check = check_compaction(bookie, {.expected_usage = usage_after_compaction(
-                                               bookie, bytes_freed_on_bookie(bookie, bookies, freed_bytes))});
+    const std::int64_t freed_bytes = freed.contains(bookie.name) ? freed.at(bookie.name) : 0;
+    const std::optional<double> expected_usage = usage_after_compaction(bookie, freed_bytes);
+    CompactionCheck check = check_compaction(bookie, {.expected_usage = expected_usage});
     has_admin_api = has_admin_api || bookie.has_admin_api();
     has_safe_bookie = has_safe_bookie || check.is_safe();
     notes.push_back({bookie.name, std::move(check.advice)});

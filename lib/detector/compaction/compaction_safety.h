@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "detector/bookie/disks.h"
 #include "model/snapshot.h"
 
 namespace tidemark::detector {
@@ -69,11 +70,6 @@ CompactionCheck check_compaction(const model::BookieView& bookie, const EarlierB
 // its live data.
 std::optional<std::int64_t> bytes_outside_entry_logs(const model::BookieView& bookie);
 
-// Estimates how many of the cluster's `freed_bytes`, which include all replicas, are freed on `bookie`. Assumes that
-// every bookie in `cluster` loses the same share of its data.
-std::int64_t bytes_freed_on_bookie(const model::BookieView& bookie, std::span<const model::BookieView> cluster,
-                                   std::int64_t freed_bytes);
-
 // Returns an upper bound for the bookie's overall disk usage after it has lost `freed_bytes` of live data and
 // compacted. The bound exceeds the current usage if too little is deleted. Returns nullopt if the disk size is unknown.
 // `other_bytes` is as in EarlierBookieMeasurements.
@@ -108,8 +104,8 @@ std::vector<std::string> merge_bookie_notes(std::span<const BookieNote> notes);
 // Summarizes check_compaction() for all bookies, for plans and reports that suggest a compaction.
 struct ClusterCompactionCheck {
   ClusterCompactionCheck() = default;
-  // `freed_bytes` is the data that will be deleted from the whole cluster first, including all replicas.
-  explicit ClusterCompactionCheck(std::span<const model::BookieView> bookies, std::int64_t freed_bytes = 0);
+  // `freed` is the data that will be deleted first. A bookie that it does not name loses nothing.
+  explicit ClusterCompactionCheck(std::span<const model::BookieView> bookies, const FreedByBookie& freed = {});
 
   bool has_admin_api = false;  // true if any bookie's admin API responded, which `--compact` needs
   bool has_safe_bookie = false;

@@ -53,6 +53,30 @@ def test_copies_on_a_stopped_bookie_are_not_freed_on_the_others(cleanup, broker,
             assert f"would leave it about {percent_left}% full," in text
 
 
+@pytest.mark.parametrize("urls_list_it", [True, False], ids=["in the URLs", "omitted from the URLs"])
+@pytest.mark.parametrize("low_water_mark, stays_read_only", [("0.85", True), ("0.9", False)])
+def test_compaction_check_counts_the_copies_on_a_stopped_bookie(
+    cleanup, broker, urls_list_it, low_water_mark, stays_read_only
+):
+    """Each of three bookies loses a third of 38 GB. It must lose 13.25 GB to get below 85%, and 11.25 GB for 90%."""
+    broker.configuration.update(managedLedgerDefaultEnsembleSize="2", managedLedgerDefaultWriteQuorum="2")
+    running = ["127.0.0.1:3181", "127.0.0.1:3182"]
+    listed = [{"bookieId": one} for one in [*running, "127.0.0.9:3181"]]
+    broker.override(TOPOLOGY["bookies"], body=json.dumps({"bookies": listed}))
+    with Bookie(94.5) as first, Bookie(94.5) as second:
+        for bookie in first, second:
+            bookie.live_bytes = 47_250 * 10**6
+            bookie.configuration.update(majorCompactionThreshold="0.8", diskUsageLwmThreshold=low_water_mark)
+            bookie.list_as_registered(*running)
+        urls = [first.url, second.url, "http://127.0.0.9:1"] if urls_list_it else [first.url, second.url]
+        arguments = [f"--set=clusters.0.bookies.urls.{i}={url}" for i, url in enumerate(urls)]
+        cleanup.plan(LongTopic("orders", abandoned("old", 1950), live()), arguments=arguments)
+        dry_run = cleanup.run("--compact")
+        for text in (cleanup.summary, dry_run.out):
+            warns = "the bookie then stays read-only" in text
+            assert warns == stays_read_only, text
+
+
 @pytest.mark.parametrize(
     "live_gb, estimate",
     [
