@@ -330,6 +330,9 @@ Result<void> BookieSet::compact_all() {
   constexpr Duration kLedgerDeletionWait{2000};
   if (auto paused = context_->pause(kLedgerDeletionWait); !paused) return paused;
   if (auto read = read_again(); !read) return read;
+  // A bookie can lose far less than predicted: it may hold little of the removed data, or removals may have been
+  // skipped. If its live bytes are out of date, BookieCompactor renews them by deleting unused entry logs.
+  for (BookieCompactor& bookie : bookies_) bookie.discard_predicted_usage();
   // Restore writes first: compact each read-only bookie only until it is writable. A whole compaction can take hours.
   for (auto& bookie : bookies_) {
     if (!bookie.latest().is_read_only() || !may_lack_writable_bookies()) continue;

@@ -57,7 +57,7 @@ class BookieSet {
   // predict_usage_after_removal().
   bool depends_on_freed_bytes() const;
   // Tells each bookie's safety check its share of the `freed_bytes` that removing the subscriptions will free.
-  // `freed_bytes` includes all replicas.
+  // `freed_bytes` includes all replicas. compact() discards the prediction.
   void predict_usage_after_removal(const detector::ClusterSize& cluster, std::int64_t freed_bytes);
 
   // Names the bookies that the configuration, the brokers or the audit logs know, but that are no longer in the

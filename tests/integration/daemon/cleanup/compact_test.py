@@ -342,6 +342,22 @@ def test_compaction_safety_check_counts_the_bytes_that_an_earlier_run_removed(cl
     assert (run_without_sleeps(*command[1:], "--yes").code, full.usage, full.suspended) == (0, [20], False)
 
 
+@pytest.mark.parametrize("lost_gb, code, usage", [(19, 0, 20), (1, 1, 94.2)])
+def test_compaction_after_a_removal_depends_on_the_bytes_that_the_bookie_has_really_lost(
+    cleanup, planned, full, lost_gb, code, usage
+):
+    """The prediction is 19 GB in both cases. A bookie measures its live data only during a garbage collection."""
+    full.usage, full.live_bytes = [94.2], 46 * GB
+    full.suspended = full.minor_suspended = True
+    full.configuration.update(HELM)
+    planned(gb=19)
+    full.on_end = lambda: setattr(full, "live_bytes", (46 - lost_gb) * GB)
+    result = cleanup.run(*APPLY, "--compact")
+    is_refused = code == 1
+    assert (result.code, full.usage, full.suspended) == (code, [usage], is_refused), result
+    assert ("Not compacted, and compaction stays suspended" in result.out) == is_refused, result
+
+
 def test_bookie_that_becomes_read_only_after_a_removal_is_a_failure(cleanup, broker, planned, full):
     full.usage = [94.2]
     full.configuration.update(HELM)
