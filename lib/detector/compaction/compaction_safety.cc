@@ -135,11 +135,8 @@ class CompactionSafetyRules {
     // writable again once it deletes the entry log that it has copied. With a lower diskUsageLwmThreshold, it may stay
     // read-only.
     if (!has_low_water_mark(bookie_) || !may_become_read_only()) return {.max_bytes_per_second = max_rate};
-    if (expected_usage_after_compaction() >= limits_.writable_below) return {kStaysReadOnly, low_water_advice()};
-    return {.caution = fmt::format("The bookie may reject writes until the compaction has brought its disk below "
-                                   "{:.0f}% (diskUsageLwmThreshold).",
-                                   100 * limits_.writable_below),
-            .max_bytes_per_second = max_rate};
+    if (!ends_below_low_water_mark(max_usage_after_compaction())) return {kStaysReadOnly, low_water_advice()};
+    return {.caution = low_water_caution(), .max_bytes_per_second = max_rate};
   }
 
  private:
@@ -216,15 +213,29 @@ class CompactionSafetyRules {
     });
   }
 
+  double max_usage_by_current_state() const { return usage_after_compaction(bookie_, 0, history_.other_bytes).value(); }
+
   double max_usage_after_compaction() const {
-    const auto by_current_state = usage_after_compaction(bookie_, 0, history_.other_bytes).value();
+    const double by_current_state = max_usage_by_current_state();
     return std::min(by_current_state, history_.expected_usage.value_or(by_current_state));
   }
 
-  double expected_usage_after_compaction() const {
-    return std::min(max_usage_after_compaction(), used_bytes(bookie_) / total_bytes());
+  // `max_usage` is a result of usage_after_compaction(), which can exceed the current usage.
+  bool ends_below_low_water_mark(double max_usage) const {
+    const double current_usage = used_bytes(bookie_) / total_bytes();
+    return std::min(max_usage, current_usage) < limits_.writable_below;
   }
+
   double total_bytes() const { return static_cast<double>(bookie_.capacity_bytes.value()); }
+
+  std::string low_water_caution() const {
+    std::string caution = fmt::format(
+        "The bookie may reject writes until the compaction has brought its disk below {:.0f}% (diskUsageLwmThreshold).",
+        100 * limits_.writable_below);
+    const bool relies_on_prediction = !ends_below_low_water_mark(max_usage_by_current_state());
+    if (relies_on_prediction) caution += " The disk gets there only if it holds an average share of the removed data.";
+    return caution;
+  }
 
   std::string low_water_advice() const {
     // Compute how much more topic data must be deleted to get below the low-water mark. Each deleted byte lowers the

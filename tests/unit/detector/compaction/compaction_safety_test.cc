@@ -245,6 +245,19 @@ TEST_CASE("with Helm chart settings, compaction near the limit is safe only if i
   CHECK(check_after_freeing(view, enough * 101 / 100).is_safe());
 }
 
+TEST_CASE("a compaction that is safe only by prediction states the assumption") {
+  const std::string assumption = "only if it holds an average share of the removed data";
+  model::BookieView view = with_helm_settings({.gib = 50, .usage = 0.942});
+  const CompactionCheck predicted = check_after_freeing(view, 20 * kGib);
+  REQUIRE(predicted.is_safe());
+  CHECK(predicted.caution.find(assumption) != std::string::npos);
+
+  view.live_bytes = 20 * kGib;
+  const CompactionCheck measured = check_compaction(view, {.other_bytes = 0, .expected_usage = 0.5});
+  REQUIRE(measured.is_safe());
+  CHECK(measured.caution.ends_with("(diskUsageLwmThreshold)."));
+}
+
 TEST_CASE("a bookie starts compacting by itself above 90% usage, unless both kinds of compaction are suspended") {
   CHECK_FALSE(check_compaction(with_helm_settings({.gib = 50, .usage = 0.89})).compacts_automatically);
   auto view = with_helm_settings({.gib = 50, .usage = 0.91});
