@@ -164,6 +164,7 @@ std::string compaction_preview(const BookieSet& bookies) {
                     format_bytes(rounded(*max_rates.begin())));
   }
   return text +
+         "Each bookie is checked again before its compaction, and is skipped if that is no longer safe.\n"
          "A compaction cannot be stopped, and can take hours. The bookie setting compactionRateByEntries limits its "
          "rate.\n"
          "First restart any bookie that has logged \"No space left on device\", or the compaction can destroy "

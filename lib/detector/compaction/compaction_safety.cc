@@ -233,7 +233,8 @@ class CompactionSafetyRules {
         "The bookie may reject writes until the compaction has brought its disk below {:.0f}% (diskUsageLwmThreshold).",
         100 * limits_.writable_below);
     const bool relies_on_prediction = !ends_below_low_water_mark(max_usage_by_current_state());
-    if (relies_on_prediction) caution += " The disk gets there only if it holds an average share of the removed data.";
+    if (relies_on_prediction)
+      caution += " If the bookie holds little of the removed data, a compaction can leave it read-only.";
     return caution;
   }
 

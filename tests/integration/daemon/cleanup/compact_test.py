@@ -353,6 +353,7 @@ def test_compaction_after_a_removal_depends_on_the_bytes_that_the_bookie_has_rea
     planned(gb=19)
     full.on_end = lambda: setattr(full, "live_bytes", (46 - lost_gb) * GB)
     result = cleanup.run(*APPLY, "--compact")
+    assert "is skipped if that is no longer safe" in result.out.partition("[1/1]")[0], result
     is_refused = code == 1
     assert (result.code, full.usage, full.suspended) == (code, [usage], is_refused), result
     assert ("Not compacted, and compaction stays suspended" in result.out) == is_refused, result

@@ -246,7 +246,7 @@ TEST_CASE("with Helm chart settings, compaction near the limit is safe only if i
 }
 
 TEST_CASE("a compaction that is safe only by prediction states the assumption") {
-  const std::string assumption = "only if it holds an average share of the removed data";
+  const std::string assumption = "If the bookie holds little of the removed data";
   model::BookieView view = with_helm_settings({.gib = 50, .usage = 0.942});
   const CompactionCheck predicted = check_after_freeing(view, 20 * kGib);
   REQUIRE(predicted.is_safe());
