@@ -37,7 +37,8 @@ shift
 while [[ ${1:-} == [0-9]* ]]; do requested+=("$1") && shift; done
 # The tests mostly wait for the broker, so several modules run at once. Each needs up to 3 GB of memory.
 case $command in
-  smoke | release | long) options=(-m "$command") ;;
+  smoke) options=(-m smoke -n 2 --dist loadgroup) ;;
+  release | long) options=(-m "$command") ;;
   operations) options=(-m operations --capture=no) ;;
   standalone) options=(-m "not cluster and not long and not release and not operations" -n 4 --dist loadgroup) ;;
   cluster) options=(-m "cluster and not long" -n 4 --dist loadgroup) ;;
