@@ -12,7 +12,7 @@ tests/run.sh runs these parts:
   unit         C++ unit tests and the fuzz corpora
   golden       screens, plans and metrics, compared with text files
   cases        recorded cases, replayed and polled over HTTP
-  pulsar       smoke test on one real Pulsar broker
+  pulsar       smoke tests on real Pulsar brokers, two at a time
 
 .ci/run adds:
   integration  both programs against fake brokers, the API, the deployment files and the documentation

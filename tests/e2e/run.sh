@@ -9,7 +9,7 @@ usage() {
   cat >&2 <<'TEXT'
 Usage: tests/e2e/run.sh COMMAND [VERSION...] [PYTEST_OPTION...]
 
-  smoke       scan and reclaimable bytes on one standalone broker
+  smoke       scan and reclaimable bytes, each on its own standalone broker
   standalone  all tests on a standalone broker
   cluster     the tests with separate brokers and bookies, except the longest
   long        the longest tests
