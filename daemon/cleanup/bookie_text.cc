@@ -36,13 +36,13 @@ std::string_view resume_note(const BookieCompactor& bookie) {
 
 std::string compaction_threshold_advice(const BookieReading& bookie) {
   constexpr double kMinUsageForAdvice = 0.8;
-  const double threshold = bookie.view.compaction.major_threshold.value_or(detector::kAdvisedCompactionThreshold);
-  if (bookie.disk_usage_ratio() < kMinUsageForAdvice || threshold >= detector::kAdvisedCompactionThreshold) return {};
+  const double threshold = detector::compaction_threshold(bookie.view);
+  if (bookie.disk_usage_ratio() < kMinUsageForAdvice || threshold >= detector::kDefaultCompactionThreshold) return {};
   if (!detector::can_raise_compaction_threshold(bookie.view)) return {};
   return fmt::format(
       "Compaction skips entry logs with at least {:.0f}% live data. If you expected more space, set "
       "majorCompactionThreshold={} in bookkeeper.conf, restart one bookie at a time, and compact again.",
-      100 * threshold, detector::kAdvisedCompactionThreshold);
+      100 * threshold, detector::kDefaultCompactionThreshold);
 }
 
 // Returns what the operator must still know or do about this bookie, or an empty string.

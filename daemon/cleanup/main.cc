@@ -153,7 +153,6 @@ class Cleanup {
     cleanup::ExecuteSummary summary;
     if (has_plan()) summary = execute_removals();
     if (report_early_stop(summary)) return kExitIncomplete;
-    if (summary.removed > 0) print(cleanup::disk_estimate_text(plan_.disk, summary.storage.predicted()));
     const std::size_t removable = summary.removed + summary.waiting.subscriptions;
     if (removable > 0) print(std::string(cleanup::kSamplingCaution));
     if (summary.uninspected > 0)
@@ -164,6 +163,8 @@ class Cleanup {
                         counted(summary.with_unseen_caution, "subscription")));
     const Result<std::string> effects = describe_bookies({removable, summary.storage.predicted()});
     if (!effects) return effects.error();
+    if (summary.removed > 0)
+      print(outcome_sentence("The approved removals", predict_removal(summary.storage.predicted())));
     std::cout << *effects;
     if (arguments_.compact && bookies_->is_standalone()) std::cout << kStandaloneNotCompacted;
     if (is_removal_refused_) {
@@ -225,6 +226,10 @@ class Cleanup {
 
   detector::ClusterSize cluster_size() const { return {.listed_bookies = plan_.listed_bookies}; }
 
+  detector::RemovalOutcome predict_removal(const detector::FreedStorage& freed) const {
+    return bookies_->predict_removal(cluster_size(), freed);
+  }
+
   // Finds and reads the bookies, even without --compact: removing subscriptions can make a bookie compact on its own.
   Result<void> find_bookies() {
     Result<cleanup::BookieRecords> records = cleanup::read_bookie_records(audit_log_path());
@@ -233,8 +238,6 @@ class Cleanup {
     if (!found) return found.error();
     if (should_compact_bookies() && found->discovery_error()) return *found->discovery_error();
     bookies_.emplace(std::move(*found));
-    const std::optional<results::Disk> disk = cleanup::fullest_disk(bookies_->views(), cluster_size());
-    if (disk && disk->size_bytes > 0) plan_.disk = disk;
     return {};
   }
 
@@ -242,7 +245,7 @@ class Cleanup {
   // bookies' guards in `write_access_`, and `is_removal_refused_`.
   Result<std::string> describe_bookies(const cleanup::RemovalTotals& removal) {
     if (bookies_->is_standalone()) {
-      write_access_.bookies = bookies_->removal_guards(plan_.compaction.has_admin_api);
+      write_access_.bookies = bookies_->removal_guards(plan_.reached_bookie_admin_api);
       return std::string();
     }
     if (!should_compact_bookies() && removal.subscriptions == 0) return std::string();
@@ -255,7 +258,7 @@ class Cleanup {
     if (!should_compact_bookies()) text += restart_advice(*bookies_);
     text += removal_warning(*bookies_, session_, make_curl_command(settings_.cluster));
     text += reader_warning(*bookies_);
-    write_access_.bookies = bookies_->removal_guards(plan_.compaction.has_admin_api);
+    write_access_.bookies = bookies_->removal_guards(plan_.reached_bookie_admin_api);
     is_removal_refused_ = !cleanup::decide(write_access_.bookies, {cleanup::BlindSpot::kBookies});
     for (const cleanup::GuardResult& guard : write_access_.bookies) {
       if (guard.safety == cleanup::Safety::kUnknown)
@@ -289,12 +292,13 @@ class Cleanup {
       if (const auto checked = check_bookies({plan_.removals().size(), {}}); !checked) return checked.error();
     }
     cleanup::RemovalTotals shown;
-    const BookieCheck check_for_confirmation = [&](const cleanup::RemovalTotals& removal) {
+    const auto check_for_confirmation = [&](const cleanup::RemovalTotals& removal) {
       shown = removal;
       return check_bookies(removal);
     };
     Preview preview(plan_, cluster_, options_);
-    const Result<Confirmation> confirmed = review_and_confirm(file_, preview, questions, check_for_confirmation);
+    const Result<Confirmation> confirmed = review_and_confirm(
+        file_, preview, questions, {check_for_confirmation, std::bind_front(&Cleanup::predict_removal, this)});
     if (!confirmed) return confirmed.error();
     confirmation_ = *confirmed;
     const cleanup::BookieCautions confirmed_cautions = bookie_cautions(shown);
@@ -484,7 +488,7 @@ class Cleanup {
       if (pause == kFirstPause)
         print(fmt::format("Waiting up to {} for the brokers to delete the ledgers.", format_duration(wait)));
     }
-    cleanup::FreedStorage predicted = storage.predicted();
+    detector::FreedStorage predicted = storage.predicted();
     const std::int64_t after_rollover_bytes = std::exchange(predicted.after_rollover_bytes, 0);
     const auto freed = storage.freed();
     const std::string_view when = after_rollover_bytes > 0 ? " at once" : "";

@@ -19,7 +19,6 @@
 #include "config/selector.h"
 #include "daemon/cleanup/member_table.h"
 #include "daemon/shared/cli/output.h"
-#include "detector/bookie/disks.h"
 #include "report/text/table_layout.h"
 
 namespace tidemark::daemon {
@@ -125,26 +124,6 @@ void print_warnings(const Preview::Effects& effects) {
     print_labeled_field("Warning:", fmt::format("{}: {}", abbreviated_name_list(names), warning));
 }
 
-// Returns a sentence if a disk is at risk and the approved removals end that risk, and otherwise an empty string.
-std::string enough_text(const cleanup::Plan& plan, const Preview::Effects& effects) {
-  if (!plan.disk || effects.removed.subscriptions == 0) return {};
-  std::size_t main_subscriptions = 0;
-  for (const PlannedGroup& group : plan.groups) {
-    if (!group.is_main_cause) continue;
-    for (const PlannedRemoval& member : group.members) {
-      if (member.approved && effects.outcomes.at(&member).passed_checks()) ++main_subscriptions;
-    }
-  }
-  const cleanup::DiskTarget& target = plan.disk_target;
-  std::optional<double> max_usage = target.usage;
-  if (main_subscriptions == target.main_subscriptions) max_usage = target.usage_without_main_causes;
-  const auto freed_bytes = static_cast<double>(effects.removed.frees.disk_bytes);
-  const std::optional<double> usage = detector::usage_after_freeing(*plan.disk, freed_bytes);
-  if (!usage || !max_usage || *usage > *max_usage) return {};
-  return fmt::format("The approved groups are enough: after compaction, the fullest disk would be about {:.0f}% full.",
-                     100 * *usage);
-}
-
 // Parses the `words` after the answer "keep". "keep 2 5" protects the subscriptions in table rows 2 and 5 from removal,
 // and "keep none" clears the group's keeps. Returns no change if a word is invalid.
 cleanup::KeepChanges parse_keep_answer(const PlannedGroup& group, const std::vector<std::string>& words) {
@@ -166,10 +145,14 @@ cleanup::KeepChanges parse_keep_answer(const PlannedGroup& group, const std::vec
 // The interactive dialog that asks the user about each group of subscriptions, and then for a final confirmation.
 class Review {
  public:
-  Review(PlanFile& file, Preview& preview, PromptMode questions)
-      : file_(file), plan_(file.plan), preview_(preview), asks_about_groups_(questions == PromptMode::kEachGroup) {}
+  Review(PlanFile& file, Preview& preview, PromptMode questions, const BookieCallbacks& bookies)
+      : file_(file),
+        plan_(file.plan),
+        preview_(preview),
+        bookies_(bookies),
+        asks_about_groups_(questions == PromptMode::kEachGroup) {}
 
-  Result<Confirmation> run(const BookieCheck& check_bookies) && {
+  Result<Confirmation> run() && {
     const auto count = asks_about_groups_ ? plan_.groups.size() : 0;
     std::size_t index = 0;
     if (count > 0) {
@@ -180,7 +163,7 @@ class Review {
       index = next_unanswered(0);
     }
     while (true) {
-      const auto step = index < count ? ask_about(index) : confirm(check_bookies, count > 0);
+      const auto step = index < count ? ask_about(index) : confirm(count > 0);
       if (!step) return step.error();
       if (auto unchanged = file_.check_unchanged(); !unchanged) return unchanged.error();
       if (*step == Step::kBack) {
@@ -291,16 +274,16 @@ class Review {
     if (!with) return with.error();
     print_group_details(group, *without, *with);
     list_members(group, cleanup::may_have_lookalikes(group) ? kShownWithLookalikes : kShownMembers);
-    return offer_to_stop(group);
+    return show_outcome_so_far();
   }
 
-  // Tells the user if the disk no longer needs the removal of `next` and the later groups.
-  Result<void> offer_to_stop(const PlannedGroup& next) {
-    if (next.answer == Answer::kApproved || !plan_.disk_target.usage_without_main_causes) return {};
+  // Lets the user see whether the disks need more removals.
+  Result<void> show_outcome_so_far() {
     const Result<Preview::Effects> effects = preview_.predict_approved_removals();
     if (!effects) return effects.error();
-    const std::string enough = enough_text(plan_, *effects);
-    if (!enough.empty()) print_dialog_text(enough + " Type 'q' to stop here and skip the remaining questions.");
+    if (effects->removed.subscriptions > 0)
+      print_dialog_text(
+          outcome_sentence("The groups approved so far", bookies_.predict_removal(effects->removed.frees)));
     return {};
   }
 
@@ -388,7 +371,7 @@ class Review {
     return Step::kNext;
   }
 
-  Result<Step> confirm(const BookieCheck& check_bookies, bool can_go_back) {
+  Result<Step> confirm(bool can_go_back) {
     const auto effects = preview_.predict_approved_removals();
     if (!effects) return effects.error();
     std::cerr << "\n";
@@ -403,13 +386,12 @@ class Review {
       own.print_kept_and_unchecked();
     }
     print_warnings(*effects);
-    const auto bookies = check_bookies({count, effects->removed.frees});
+    const auto bookies = bookies_.check({count, effects->removed.frees});
     if (!bookies) return bookies.error();
     std::cerr << *bookies;
     if (!effects->outcomes.empty()) {
       print_dialog_text(std::string(cleanup::kSamplingCaution));
-      print_dialog_text(cleanup::disk_estimate_text(plan_.disk, effects->removed.frees));
-      if (const std::string enough = enough_text(plan_, *effects); !enough.empty()) print_dialog_text(enough);
+      print_dialog_text(outcome_sentence("The approved removals", bookies_.predict_removal(effects->removed.frees)));
       print_dialog_text(fmt::format("Remove {} and free {}? Unread messages cannot be recovered.",
                                     counted(count, "subscription"), to_text(effects->removed.frees)));
     } else if (bookies->empty()) {
@@ -429,6 +411,7 @@ class Review {
   PlanFile& file_;
   cleanup::Plan& plan_;
   Preview& preview_;
+  const BookieCallbacks& bookies_;
   bool asks_about_groups_;
   Confirmation confirmation_;
 };
@@ -441,8 +424,8 @@ bool confirm_despite_warning(const std::string& topic, const std::string& warnin
 }
 
 Result<Confirmation> review_and_confirm(PlanFile& file, Preview& preview, PromptMode questions,
-                                        const BookieCheck& check_bookies) {
-  return Review(file, preview, questions).run(check_bookies);
+                                        const BookieCallbacks& bookies) {
+  return Review(file, preview, questions, bookies).run();
 }
 
 }  // namespace tidemark::daemon

@@ -14,9 +14,13 @@ namespace tidemark::daemon {
 // Whether review_and_confirm() asks about each group, or only for the final confirmation.
 enum class PromptMode : std::uint8_t { kEachGroup, kOnlyConfirmation };
 
-// A callback that describes how the approved removals and a compaction affect the bookies, in lines ready to print. If
-// it returns an error, nothing is removed.
-using BookieCheck = std::function<Result<std::string>(const cleanup::RemovalTotals& removal)>;
+// What the review needs to know of the bookies.
+struct BookieCallbacks {
+  // Describes how the approved removals and a compaction affect the bookies, in lines ready to print. If it returns an
+  // error, nothing is removed.
+  std::function<Result<std::string>(const cleanup::RemovalTotals& removal)> check;
+  std::function<detector::RemovalOutcome(const detector::FreedStorage& freed)> predict_removal;
+};
 
 // What remains after a confirmation.
 struct Confirmation {
@@ -27,7 +31,7 @@ struct Confirmation {
 // if the user does not confirm. With kEachGroup, first asks about each unanswered
 // group. The answers change only `file.plan`, except that `keep` is also written to the file.
 Result<Confirmation> review_and_confirm(PlanFile& file, Preview& preview, PromptMode questions,
-                                        const BookieCheck& check_bookies);
+                                        const BookieCallbacks& bookies);
 
 // Shows a warning that was not known at the confirmation, and returns true if the user still wants to remove the
 // approved subscriptions of `topic`.

@@ -10,13 +10,13 @@
 #include <vector>
 
 #include "advice/command.h"
-#include "advice/usage/cause.h"
-#include "advice/usage/disk_space.h"
+#include "advice/usage/usage_row.h"
+#include "detector/compaction/removal_outcome.h"
 #include "model/results/forecast.h"
 
 namespace tidemark::advice {
 
-// What following a remedy does to the disk space of its data. Only the first two have an outcome that is promised.
+// What following a remedy does to the disk space of its data. Only the first two have an Action::outcome.
 enum class Effect : std::uint8_t {
   kRemoves,       // a cleanup plan removes subscriptions
   kCompacts,      // a compaction that the bookies' threshold allows
@@ -25,8 +25,6 @@ enum class Effect : std::uint8_t {
   kInvestigates,  // finds out how the data can be freed
   kUnknown,       // waits, or asks whether anything is wrong
 };
-
-inline bool is_promised(Effect effect) { return effect == Effect::kRemoves || effect == Effect::kCompacts; }
 
 // What to do about one cause. The sentences contain untrusted names, so escape them for display.
 struct Remedy {
@@ -51,27 +49,25 @@ enum class Benefit : std::uint8_t {
 
 // A remedy for some rows of disk usage, or for a problem of the whole cluster.
 struct Action {
-  bool has_promised_outcome() const {
-    return is_promised(remedy.effect) && frees_bytes.has_value() && !may_stay_on_disk;
-  }
+  // True if following the step is expected to free its data from the disks.
+  bool is_reliable() const { return outcome && !outcome->stays_on_disks(); }
+  std::optional<Category> category() const { return data ? std::optional(category_of(*data)) : std::nullopt; }
 
   std::string_view cause;  // the problem that the action addresses, as named in JSON output
   std::string object;      // what the action applies to, such as "the bookies" or a topic name
   Remedy remedy = {};
   Urgency urgency = Urgency::kNone;
   Benefit benefit = Benefit::kSmall;
-  bool may_stay_on_disk = false;  // the bookies' compaction threshold may keep the removed data on the disks
   Loss loss = Loss::kNothing;
-  std::optional<Category> category = {};  // empty if the action is not about a row of disk usage
+  std::optional<Cause> data = {};  // empty if the action is not about a row of disk usage
   // The disk space of the affected data, and its expected size in two weeks, with all copies.
   std::int64_t held_bytes = 0;
   double held_bytes_in_two_weeks = 0;
   double held_bytes_per_day = 0;                 // the growth of `held_bytes`
   std::optional<std::int64_t> frees_bytes = {};  // disk space freed once the bookies have compacted; empty if unknown
-  // The forecast for the most urgent disk after this action. Set only while space is short, and only for an effect
-  // that is promised.
+  std::optional<detector::RemovalOutcome> outcome = {};  // set for a removal or compaction of known size
+  // The forecast for the most urgent disk after this action. Set only while space is short, and `outcome` is promised.
   std::optional<results::DiskForecast> disk_after = {};
-  std::optional<Freed> promised_removal = {};  // set if `remedy.reason` promises the outcome of freeing this
   std::vector<std::string> named_groups = {};  // the subscription names or name patterns that the remedy names
   bool is_essential = false;                   // shown even when the list of actions is shortened
 };

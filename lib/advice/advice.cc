@@ -34,9 +34,9 @@ bool needs_more_space(const Situation& situation, const std::vector<Action>& act
   // A repair takes time and can fail, so it is enough only while no disk has a warning.
   const bool has_time = !has_disk_warning(situation.evaluation);
   return std::ranges::none_of(actions, [&](const Action& action) {
-    const bool ends_risk = action.category && action.benefit == Benefit::kEndsRisk;
+    const bool ends_risk = action.category() && action.benefit == Benefit::kEndsRisk;
     const bool keeps_wanted_data = action.loss < Loss::kKeptData;
-    const bool is_reliable_enough = has_time || action.has_promised_outcome();
+    const bool is_reliable_enough = has_time || action.is_reliable();
     return ends_risk && keeps_wanted_data && is_reliable_enough;
   });
 }
@@ -52,7 +52,7 @@ void add_fallback_steps(const Situation& situation, std::vector<Action>& actions
   }
   const Command check = situation.invocation.check();
   const auto checks_access = [&](const Action& action) {
-    return action.urgency == Urgency::kOutage || action.remedy.command.text() == check.text();
+    return action.urgency == Urgency::kOutage || action.remedy.command == check;
   };
   if (situation.requests_failed && std::ranges::none_of(actions, checks_access))
     actions.push_back(incomplete_data_step(situation));
@@ -75,7 +75,7 @@ bool is_enough(const Action& action) {
   if (action.urgency == Urgency::kOutage) return true;
   // If adding space is urgent, it ranks before the steps for the data that fills the disks.
   if (action.benefit == Benefit::kAddsSpace) return action.urgency == Urgency::kNone;
-  return action.benefit == Benefit::kEndsRisk && action.has_promised_outcome();
+  return action.benefit == Benefit::kEndsRisk && action.is_reliable();
 }
 
 // Chooses the actions that a shortened list shows: the urgent ones, and then a few more until one is enough. `actions`
@@ -98,9 +98,9 @@ std::optional<UsageBar> main_bar(const Situation& situation, const Advice& advic
   std::vector<Category> candidates;
   if (is_short_of_space(assess_disk_headroom(situation))) {
     for (const Action& action : advice.actions) {
-      const bool explains_nothing = action.category == Category::kOther && action.held_bytes_per_day <= 0;
+      const bool explains_nothing = action.category() == Category::kOther && action.held_bytes_per_day <= 0;
       if (explains_nothing) continue;
-      if (action.category && action.benefit >= Benefit::kLarge) candidates.push_back(*action.category);
+      if (action.category() && action.benefit >= Benefit::kLarge) candidates.push_back(*action.category());
     }
   }
   for (const UsageBar& bar : sum_by_category(advice.usage)) candidates.push_back(bar.category);
@@ -112,52 +112,49 @@ std::optional<UsageBar> main_bar(const Situation& situation, const Advice& advic
   return std::nullopt;
 }
 
-// Returns what removing the subscriptions without a consumer frees. If one step frees nearly all of that, the headline
-// takes over its promise. If the steps promise less, returns nullopt, so that the report does not have two figures.
-std::optional<Freed> take_removal_outcome(const Situation& situation, Advice& advice) {
+// The outcome that the headline promises.
+struct HeadlinePromise {
+  detector::RemovalOutcome outcome;
+  const Action* step = nullptr;  // the step that has this outcome, if any
+};
+
+// Returns the outcome of removing the subscriptions without a consumer. If a step removes some, it is that step's
+// outcome, provided that it frees nearly as much. A report thus never has two figures for one removal.
+std::optional<HeadlinePromise> promise_of_headline(const Situation& situation, const Advice& advice) {
   constexpr double kNearlyAll = 0.9;
   CursorSet cursors;
   for (const Usage& row : advice.usage.rows) {
-    if (descriptor_of(row.cause).category != Category::kNoConsumer) continue;
+    if (category_of(row.problem()) != Category::kNoConsumer || !row.cursors) continue;
     cursors.insert(row.cursors->members.begin(), row.cursors->members.end());
   }
-  const std::optional<Size> now = freed_without_cursors(situation.evaluation, cursors);
-  if (!now) return std::nullopt;
-  const Freed all{*now, freed_after_rollover(situation, cursors)};
-  if (all.topic_bytes() == 0) return std::nullopt;
-  bool has_smaller_promise = false;
-  for (Action& action : advice.actions) {
-    if (!action.is_essential || !action.promised_removal) continue;
-    const double share =
-        static_cast<double>(action.promised_removal->topic_bytes()) / static_cast<double>(all.topic_bytes());
-    if (share >= kNearlyAll) {
-      action.remedy.reason.clear();
-      return action.promised_removal;
-    }
-    has_smaller_promise = true;
-  }
-  if (has_smaller_promise) return std::nullopt;
-  return all;
+  const auto size_of = [](const auto& freed) { return static_cast<double>(freed.bytes + freed.after_rollover_bytes); };
+  const detector::FreedStorage all = freed_without(situation, cursors);
+  if (size_of(all) == 0) return std::nullopt;
+  const auto step = std::ranges::find_if(
+      advice.actions, [](const Action& one) { return one.is_essential && one.remedy.effect == Effect::kRemoves; });
+  if (step == advice.actions.end()) return HeadlinePromise{outcome_of(situation, all)};
+  if (!step->outcome || size_of(step->outcome->freed) < kNearlyAll * size_of(all)) return std::nullopt;
+  return HeadlinePromise{*step->outcome, &*step};
 }
 
 bool has_essential_step(const model::Finding& finding, const std::vector<Action>& actions) {
   const std::optional<Usage> row = usage_of_finding(finding);
   if (!row) return false;
-  const std::string_view cause = descriptor_of(row->cause).name;
   return std::ranges::any_of(actions, [&](const Action& action) {
-    const bool covers_object = action.object == row->object || action.object == kTheBookies;
-    return action.is_essential && action.cause == cause && covers_object;
+    if (!action.is_essential || !action.data) return false;
+    if (needs_compaction(row->cause)) return needs_compaction(*action.data);
+    return action.data == row->cause && (action.object == row->object || action.object == kTheBookies);
   });
 }
 
 std::vector<Warning> other_warnings(const Situation& situation, const std::vector<Action>& actions) {
-  std::map<std::tuple<std::string_view, model::Severity, std::string_view>, Warning> similar;
+  std::map<std::tuple<std::string_view, model::Severity, model::FindingCause>, Warning> similar;
   for (const model::Finding& finding : situation.listed().findings) {
     if (finding.severity == model::Severity::kInfo) continue;
     // The table of subscriptions shows the states, but does not say that one is critical.
     if (finding.is_state() && finding.severity != model::Severity::kCritical) continue;
     if (is_in_headline(situation, finding) || has_essential_step(finding, actions)) continue;
-    Warning& warning = similar[{finding.rule, finding.severity, finding.cause}];
+    Warning& warning = similar[{finding.rule_name(), finding.severity, finding.cause}];
     if (warning.largest != nullptr) ++warning.others;
     if (warning.largest == nullptr || is_listed_before(finding, *warning.largest)) warning.largest = &finding;
   }
@@ -185,7 +182,7 @@ void add_named_groups(const results::Evaluation& evaluation, Advice& advice) {
 bool is_healthy(const results::Evaluation& evaluation, const DiskUsage& usage) {
   const auto is_warning = [](const model::Finding& finding) { return finding.severity > model::Severity::kInfo; };
   if (evaluation.outage || std::ranges::any_of(evaluation.findings, is_warning)) return false;
-  return std::ranges::count(usage.rows, Cause::kLeak, &Usage::cause) == 0;
+  return std::ranges::count(usage.rows, Cause::kLeak, &Usage::problem) == 0;
 }
 
 }  // namespace
@@ -225,8 +222,15 @@ Advice advise(const Situation& situation) {
   const bool healthy = is_healthy(situation.evaluation, advice.usage);
   std::optional<MainCause> main;
   if (const std::optional<UsageBar> bar = main_bar(situation, advice)) main = MainCause{*bar};
-  if (main && main->bar.category == Category::kNoConsumer && !healthy)
-    main->removal_frees = take_removal_outcome(situation, advice);
+  std::optional<HeadlinePromise> promise;
+  if (main && main->bar.category == Category::kNoConsumer && !healthy) promise = promise_of_headline(situation, advice);
+  if (promise) main->removal = promise->outcome;
+  for (Action& action : actions) {
+    const bool is_in_headline = promise && promise->step == &action;
+    if (!action.outcome || !action.remedy.reason.empty() || is_in_headline) continue;
+    const bool is_removal = action.remedy.effect == Effect::kRemoves;
+    action.remedy.reason = outcome_sentence(is_removal ? "This removal" : "That", *action.outcome);
+  }
   advice.headline = build_headline(situation, advice.usage, main, healthy);
   advice.warnings = other_warnings(situation, actions);
   add_named_groups(situation.evaluation, advice);

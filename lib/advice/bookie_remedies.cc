@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "advice/risk.h"
+#include "base/formats/text/display_text.h"
 #include "base/formats/text/escape.h"
 #include "detector/bookie/garbage.h"
 #include "detector/compaction/compaction_safety.h"
@@ -19,63 +20,38 @@ model::BookieView bookie_named(const Situation& situation, const std::string& na
   return found == bookies.end() ? model::BookieView{} : *found;
 }
 
-// The mean contents of the entry logs on the bookies that have deleted data.
-struct EntryLogs {
-  double live_share = 1;
-  double threshold = 1;  // the lowest majorCompactionThreshold
-  // The share of the deleted data that the last garbage collection has seen, and could not free without a compaction.
-  double measured_share = 0;
-};
-
-EntryLogs measure_entry_logs(const Situation& situation, double deleted_bytes) {
-  EntryLogs logs;
-  double measured_bytes = 0;
-  double all_bytes = 0;
-  for (const model::BookieView& bookie : registered_bookies(situation)) {
-    const results::BookieDisks& disks = situation.evaluation.measured_disks.of(bookie.name);
-    if (disks.stopped_collector) continue;
-    const double deleted = disks.deleted ? static_cast<double>(disks.deleted->bytes) : 0;
-    measured_bytes += deleted;
-    all_bytes += deleted + static_cast<double>(bookie.live_bytes.value_or(0));
-    logs.threshold = std::min(logs.threshold, bookie.compaction.assumed_major_threshold());
-  }
-  if (all_bytes <= 0 || deleted_bytes <= 0) return logs;
-  logs.live_share = 1 - deleted_bytes / all_bytes;
-  logs.measured_share = measured_bytes / deleted_bytes;
-  return logs;
-}
-
-Remedy raise_compaction_threshold(const Situation& situation, const EntryLogs& logs) {
+Remedy raise_compaction_threshold(const Situation& situation, const detector::RemovalOutcome& outcome) {
   const bool is_safe = std::ranges::all_of(registered_bookies(situation), detector::can_raise_compaction_threshold);
   const std::string_view start = is_safe ? "Set" : "Add disk space, then set";
   return {
       .instruction = fmt::format("{} majorCompactionThreshold={} in bookkeeper.conf, and restart one bookie at a time.",
-                                 start, detector::kAdvisedCompactionThreshold),
+                                 start, detector::kDefaultCompactionThreshold),
       .effect = Effect::kReleases,
       .reason =
           fmt::format("Compaction skips entry logs with at least {:.0f}% live data, and these have about {:.0f}%.",
-                      100 * logs.threshold, 100 * logs.live_share)};
+                      100 * outcome.read_threshold.value(), 100 * outcome.live_share)};
 }
 
 }  // namespace
 
 // Compacts with tidemark-cleanup, which checks the free space first.
 Remedy compact_bookies(const Situation& situation, const Usage& row) {
-  const EntryLogs logs = measure_entry_logs(situation, static_cast<double>(row.size.disk_bytes));
-  const bool is_measured = row.cause == Cause::kDeleted;
-  const bool threshold_allows = is_measured && logs.live_share < logs.threshold;
-  const bool was_skipped = is_measured && !threshold_allows && logs.measured_share > 0.5;
-  if (was_skipped && logs.live_share < detector::kAdvisedCompactionThreshold)
-    return raise_compaction_threshold(situation, logs);
+  const results::Storage& storage = situation.evaluation.storage;
+  const detector::RemovalOutcome outcome = outcome_of_compaction(situation);
+  const bool is_measured = row.cause != Cause::kMaybeDeleted;
+  // The last garbage collection has seen most of the data, and could not free it without a compaction.
+  const bool was_collected = storage.outside_bytes(Cause::kDeleted) > storage.outside_bytes(Cause::kUncollected);
+  const bool was_skipped = is_measured && was_collected && !outcome.threshold_allows;
+  if (was_skipped && outcome.live_share < detector::kDefaultCompactionThreshold)
+    return raise_compaction_threshold(situation, outcome);
 
-  const detector::ClusterCompactionCheck check(registered_bookies(situation));
-  if (!check.has_admin_api) {
+  if (!outcome.compaction.has_admin_api) {
     return {
         "Set httpServerEnabled=true in bookkeeper.conf and restart one bookie at a time, so that a compaction can be "
         "forced.",
         situation.invocation.compact(DryRun::kYes), Effect::kInvestigates};
   }
-  if (!check.has_safe_bookie) {
+  if (!outcome.compaction.has_safe_bookie) {
     return {"Prepare the bookies for a compaction, which is not safe yet; this dry run says what each one needs.",
             situation.invocation.compact(DryRun::kYes), Effect::kInvestigates};
   }
@@ -85,8 +61,8 @@ Remedy compact_bookies(const Situation& situation, const Usage& row) {
   if (!is_measured)
     return {"Compact the bookies, because the data that is in no topic may be ledgers that Pulsar has deleted.",
             command, Effect::kReleases};
-  const bool frees_all = threshold_allows && check.refusals.empty();
-  return {"Compact the bookies to free deleted data.", command, frees_all ? Effect::kCompacts : Effect::kReleases};
+  return {"Compact the bookies to free deleted data.", command,
+          outcome.is_promised() ? Effect::kCompacts : Effect::kReleases};
 }
 
 Remedy restart_bookie(const Situation& situation, const Usage& row) {
@@ -102,11 +78,9 @@ Remedy resume_compaction(const Situation& situation, const Usage& row) {
   const bool can_resume = !is_short_of_space(assess_disk_headroom(situation)) &&
                           detector::check_compaction(bookie_named(situation, row.object)).is_safe();
   if (!can_resume) return {fmt::format("Free space on bookie {}, which has suspended compaction.", row.object)};
-  std::string command =
-      formats::escape_unprintable(detector::resume_compaction_command(situation.snapshot, row.object));
-  command.at(command.rfind(" 'http")) = '\n';  // a newline marks where Command may wrap the line
-  return {fmt::format("Resume the suspended compaction on bookie {}.", row.object), Command(command),
-          Effect::kReleases};
+  const std::string curl = formats::escape_unprintable(detector::resume_compaction_curl(situation.snapshot));
+  const Command command(curl + "\n" + formats::quote_for_shell(detector::resume_compaction_url(row.object)));
+  return {fmt::format("Resume the suspended compaction on bookie {}.", row.object), command, Effect::kReleases};
 }
 
 Remedy list_ledgers(const Situation& situation) {

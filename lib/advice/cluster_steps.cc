@@ -130,7 +130,7 @@ std::vector<Action> ttl_steps(const Situation& situation) {
   std::vector<Action> steps;
   std::set<std::string_view> topics;
   for (const auto& finding : situation.listed().findings) {
-    if (finding.rule != "delayed_outlives_ttl" || finding.severity != model::Severity::kCritical) continue;
+    if (finding.rule != model::RuleId::kDelayedOutlivesTtl || finding.severity != model::Severity::kCritical) continue;
     const auto topic = model::without_partition(finding.topic.value());
     if (!topics.insert(topic).second) continue;
     const auto object = model::short_topic_name(topic);
@@ -145,7 +145,8 @@ std::vector<Action> ttl_steps(const Situation& situation) {
 std::optional<Action> untracked_topic_step(const Situation& situation) {
   const model::Finding* largest = nullptr;
   for (const model::Finding& finding : situation.listed().findings) {
-    const bool is_untracked = finding.rule == "subscription_count_growth" && finding.topic && !finding.is_silenced;
+    const bool is_untracked =
+        finding.rule == model::RuleId::kSubscriptionCountGrowth && finding.topic && !finding.is_silenced;
     if (is_untracked && (largest == nullptr || finding.bytes > largest->bytes)) largest = &finding;
   }
   if (largest == nullptr) return std::nullopt;

@@ -18,6 +18,7 @@ class Command {
   // In `text_with_breaks`, each newline stands for a space at which wrapped() may break the line.
   explicit Command(std::string text_with_breaks) : text_with_breaks_(std::move(text_with_breaks)) {}
 
+  bool operator==(const Command&) const = default;
   bool empty() const { return text_with_breaks_.empty(); }
   // Returns the command on one line.
   std::string text() const;

@@ -254,6 +254,15 @@ Remedy inspect_topic_compaction(const Usage& row) {
           pulsar_admin("topics compaction-status", cursor.topic), Effect::kInvestigates};
 }
 
+Remedy compact_topic(const Usage& row) {
+  return {
+      .instruction = fmt::format("Compact {}, or lower its compaction threshold; until then, it keeps every message.",
+                                 model::short_topic_name(row.topic)),
+      .command = pulsar_admin("topics compact", row.topic),
+      .effect = Effect::kInvestigates,
+      .loses = "A topic compaction deletes the older values of each key for good."};
+}
+
 Remedy take_deduplication_snapshots(const Situation& situation, const Usage& row) {
   const std::string group(topic_policy_commands(situation.snapshot.version).group);
   return {fmt::format("Take regular deduplication snapshots to advance {}.", row.object),
@@ -261,7 +270,7 @@ Remedy take_deduplication_snapshots(const Situation& situation, const Usage& row
 }
 
 Remedy removal_remedy(const Situation& situation, CursorRows rows) {
-  const bool is_leak = rows.front()->cause == Cause::kLeak;
+  const bool is_leak = rows.front()->problem() == Cause::kLeak;
   const std::string instruction = is_leak ? review_instruction(rows) : start_or_remove_instruction(rows);
   return {instruction, situation.invocation.plan(selection_of(rows)), Effect::kRemoves, kRemovalLoses};
 }

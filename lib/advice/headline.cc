@@ -35,16 +35,11 @@ std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation
   if (fullest_is_read_only) sentences.push_back(detector::usage_text(fullest) + "; the bookie is read-only.");
   const bool first_has_finding = first.full_ms || first.severity != model::Severity::kInfo;
   if (!fullest_is_read_only || (first_has_finding && !is_on_read_only_bookie(snapshot, first))) {
-    const std::string outlook = detector::usage_and_outlook_text(snapshot, evaluation, first);
-    sentences.push_back(outlook + detector::caveats_text(evaluation, first));
+    sentences.push_back(detector::usage_and_outlook_text(snapshot, evaluation, first));
   }
   if (!fullest_is_read_only && detector::is_near_limit(fullest) && fullest.usage >= first.usage + 0.01)
     sentences.push_back(detector::usage_text(fullest) + ".");
   return fmt::to_string(fmt::join(sentences, " "));
-}
-
-bool reports_failing_writes(const model::Finding& finding) {
-  return finding.rule == "writable_bookies_low" && finding.severity == model::Severity::kCritical;
 }
 
 // Returns a report line that says why no bookie has reported its disk usage, and what the operator can try.
@@ -70,12 +65,11 @@ std::string missing_disks_line(const model::Snapshot& snapshot) {
 }
 
 // Adds the lines that say what uses the space, and what a removal would change.
-void add_cause_lines(const Situation& situation, const DiskUsage& usage, const MainCause& main,
-                     std::vector<std::string>& lines) {
+void add_cause_lines(const DiskUsage& usage, const MainCause& main, std::vector<std::string>& lines) {
   const std::string share = share_text(main.bar.disk_bytes, usage.total_disk_bytes);
   const std::string_view description = descriptor_of(main.bar.category).description;
   lines.push_back(fmt::format("{} of the {} is {}.", share, usage.total_name(), description));
-  if (main.removal_frees) lines.push_back("Removing them " + removal_outcome_text(situation, *main.removal_frees));
+  if (main.removal) lines.push_back(outcome_sentence("Removing them", *main.removal));
 }
 
 // True if all topics and bookies were read.
@@ -90,7 +84,7 @@ bool has_complete_data(const Situation& situation) {
 std::string all_clear_line(const Situation& situation) {
   const results::Evaluation& evaluation = situation.evaluation;
   if (!detector::disks_are_safe_for_now(evaluation)) return {};
-  const bool has_reliable_forecast = !evaluation.disks.empty() && evaluation.growth.caveat.empty();
+  const bool has_reliable_forecast = !evaluation.disks.empty() && !evaluation.growth.is_incomplete();
   if (!has_reliable_forecast) return "The topics and subscriptions that were read have no warning.";
   const bool has_date = detector::most_urgent_disk(evaluation)->full_ms.has_value();
   if (has_complete_data(situation)) return has_date ? "Nothing is urgent yet." : "Nothing is urgent.";
@@ -100,38 +94,28 @@ std::string all_clear_line(const Situation& situation) {
 
 }  // namespace
 
-std::string removal_outcome_text(const Situation& situation, const Freed& freed) {
-  const Size& now = freed.now;
-  const std::string size =
-      format_freed_bytes(format_bytes(now.topic_bytes), now.topic_bytes, freed.after_rollover_bytes);
-  const std::optional<double> usage = fullest_usage_after_freeing(situation.evaluation, now.disk_bytes);
-  if (!usage || now.topic_bytes == 0 || assess_disk_headroom(situation) == DiskHeadroom::kAmple)
-    return fmt::format("would free {}.", size);
-  if (const std::optional<double> threshold = obstructing_compaction_threshold(situation.evaluation, now.disk_bytes)) {
-    return fmt::format("would free {}, which may stay on the disks with majorCompactionThreshold={}.", size,
-                       *threshold);
-  }
-  return fmt::format("would leave the disk about {:.0f}% full.", 100 * *usage);
-}
-
 bool is_in_headline(const Situation& situation, const model::Finding& finding) {
   const results::Evaluation& evaluation = situation.evaluation;
   if (blocks_producers(finding) || reports_failing_writes(finding)) return true;
-  if (evaluation.outage && finding.summary.starts_with(evaluation.outage->cause)) return true;
+  if (finding.rule == model::RuleId::kWritableBookiesLow && evaluation.outage) return true;
+  if (finding.cause == model::FindingCause::kMetadataStore) return true;
   if (evaluation.disks.empty()) return false;
-  if (finding.rule == "disk_full_forecast") return true;
-  if (finding.rule == "disk_growth_flat_traffic") return detector::most_urgent_disk(evaluation)->full_ms.has_value();
-  return finding.rule == "bookie_read_only" && is_on_read_only_bookie(situation.snapshot, fullest_disk_of(evaluation));
+  if (finding.rule == model::RuleId::kDiskFullForecast) return true;
+  if (finding.rule == model::RuleId::kDiskGrowthFlatTraffic)
+    return detector::most_urgent_disk(evaluation)->full_ms.has_value();
+  return finding.rule == model::RuleId::kBookieReadOnly &&
+         is_on_read_only_bookie(situation.snapshot, fullest_disk_of(evaluation));
 }
 
 std::vector<std::string> build_headline(const Situation& situation, const DiskUsage& usage,
                                         const std::optional<MainCause>& main, bool is_healthy) {
   const results::Evaluation& evaluation = situation.evaluation;
   std::vector<std::string> lines;
-  // The finding about failing writes ends with the cause of an outage.
-  const auto failing_writes = std::ranges::find_if(evaluation.findings, reports_failing_writes);
-  if (failing_writes != evaluation.findings.end()) {
-    lines.push_back(failing_writes->summary);
+  // The finding about too few bookies ends with the cause of an outage.
+  const auto shortage =
+      std::ranges::find(evaluation.findings, model::RuleId::kWritableBookiesLow, &model::Finding::rule);
+  if (shortage != evaluation.findings.end() && is_in_headline(situation, *shortage)) {
+    lines.push_back(shortage->summary);
   } else if (evaluation.outage) {
     lines.push_back(evaluation.outage->cause);
   }
@@ -141,7 +125,7 @@ std::vector<std::string> build_headline(const Situation& situation, const DiskUs
   if (!blocked.empty())
     lines.push_back(fmt::format("A backlog quota blocks the producers of {}.", counted(blocked.size(), "topic")));
   if (!evaluation.disks.empty()) lines.push_back(disk_line(situation.snapshot, evaluation));
-  if (main) add_cause_lines(situation, usage, *main, lines);
+  if (main) add_cause_lines(usage, *main, lines);
   const bool sees_whole_cluster = situation.snapshot.covers_all_topics();
   if (evaluation.is_mostly_unknown()) {
     if (!evaluation.outage) lines.emplace_back("The reclaimable space is unknown for most topics.");

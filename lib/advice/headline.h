@@ -14,7 +14,8 @@ namespace tidemark::advice {
 // What the opening lines say about the used space.
 struct MainCause {
   UsageBar bar;
-  std::optional<Freed> removal_frees = {};  // set to promise the outcome of removing the bar's subscriptions
+  std::optional<detector::RemovalOutcome> removal =
+      {};  // set to promise the outcome of removing the bar's subscriptions
 };
 
 // Returns the report's opening lines: when the first disk fills, what takes the space, and what a cleanup would change.
@@ -24,9 +25,5 @@ std::vector<std::string> build_headline(const Situation& situation, const DiskUs
 
 // True if the opening lines already say what a rule's finding says.
 bool is_in_headline(const Situation& situation, const model::Finding& finding);
-
-// Returns the end of a sentence about a removal, such as "would leave the disk about 16% full." If the disks have room,
-// or their size is unknown, it gives the freed size instead.
-std::string removal_outcome_text(const Situation& situation, const Freed& freed);
 
 }  // namespace tidemark::advice

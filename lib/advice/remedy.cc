@@ -22,7 +22,7 @@ std::string describe_with_details(const Remedy& remedy) {
 }
 
 Remedy compare_namespaces(const Situation& situation, const Usage& row) {
-  const Category category = descriptor_of(row.cause).category;
+  const Category category = category_of(row.cause);
   const std::string_view data = descriptor_of(category).description;
   return {fmt::format("Compare the namespaces and owners, because much data in smaller topics is {}.", data),
           situation.invocation.scan_all()};
@@ -33,15 +33,17 @@ Remedy compare_namespaces(const Situation& situation, const Usage& row) {
 Remedy remedy_for(const Situation& situation, std::span<const Usage* const> rows) {
   const Usage& row = *rows.front();
   if (row.is_sum_of_small_topics()) return compare_namespaces(situation, row);
-  switch (row.cause) {
+  switch (row.problem()) {
     case Cause::kLeak:
       return review_default_plan(situation, rows);
+    case Cause::kReconnecting:
     case Cause::kIdle:
     case Cause::kJustUsed:
       return ask_about_consumer(situation, rows);
     case Cause::kScheduledJob:
       return wait_for_next_run(row);
     case Cause::kKept:
+    case Cause::kKeptIdle:
       return ask_about_kept_backlog(row);
     case Cause::kPartlyConsumed:
       return subscribe_to_all_partitions(row);
@@ -61,10 +63,15 @@ Remedy remedy_for(const Situation& situation, std::span<const Usage* const> rows
       return restore_replication(row);
     case Cause::kTopicCompaction:
       return inspect_topic_compaction(row);
+    case Cause::kAwaitingCompaction:
+      return compact_topic(row);
     case Cause::kDeduplication:
       return take_deduplication_snapshots(situation, row);
     case Cause::kActiveBacklog:
+    case Cause::kActiveReplication:
+    case Cause::kPartialLedger:
       return watch_backlog(situation, row);
+    case Cause::kRetainedBacklog:
     case Cause::kRetention:
       return review_retention(situation, row);
     case Cause::kOffloadFails:
@@ -76,8 +83,11 @@ Remedy remedy_for(const Situation& situation, std::span<const Usage* const> rows
     case Cause::kCompacted:
       return ask_about_unused_keys(row);
     case Cause::kUnread:
-      return row.topic.empty() ? check_unread_space(situation) : check_unread_topic(situation, row);
+      return check_unread_topic(situation, row);
+    case Cause::kUnreadSpace:
+      return check_unread_space(situation);
     case Cause::kDeleted:
+    case Cause::kUncollected:
     case Cause::kMaybeDeleted:
       return compact_bookies(situation, row);
     case Cause::kCollectorStopped:
@@ -100,12 +110,13 @@ Remedy remedy_for(const Situation& situation, const Usage& row) { return remedy_
 
 Remedy remedy_for(const Situation& situation, const results::Group& group) {
   const Usage row = make_unsized_row(situation.evaluation, group);
-  const bool lacks_consumer = row.cause == Cause::kLeak || row.cause == Cause::kIdle || row.cause == Cause::kJustUsed;
+  const bool lacks_consumer =
+      row.problem() == Cause::kLeak || row.problem() == Cause::kIdle || row.problem() == Cause::kJustUsed;
   if (!lacks_consumer) return remedy_for(situation, row);
   Remedy remedy = removal_remedy(situation, std::array{&row});
   // Only `tidemark plan` reads messages, so only it can recognize a dead-letter topic that has a custom name.
-  if (row.cause == Cause::kLeak) remedy.reason = "The plan skips a topic if it finds dead letters.";
-  if (row.cause == Cause::kJustUsed)
+  if (row.problem() == Cause::kLeak) remedy.reason = "The plan skips a topic if it finds dead letters.";
+  if (row.problem() == Cause::kJustUsed)
     remedy.reason =
         "It was used recently, so its consumer may only be reconnecting, and a plan skips it for up to an hour.";
   return remedy;
@@ -146,8 +157,7 @@ std::string describe_remedy(const Situation& situation, const model::Finding& fi
   }
   if (const std::optional<Usage> row = usage_of_finding(finding))
     return describe_with_details(remedy_for(situation, *row));
-  const detector::Rule* rule = detector::find_rule(finding.rule);
-  return rule != nullptr ? std::string(rule->remedy) : std::string();
+  return std::string(detector::rule_with(finding.rule).remedy);
 }
 
 }  // namespace tidemark::advice

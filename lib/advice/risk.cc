@@ -67,7 +67,7 @@ DiskHeadroom assess_disk_headroom(const Situation& situation) {
   if (std::ranges::any_of(disks, is_at_risk)) return DiskHeadroom::kAtRisk;
   const auto state = worst_disk_values(evaluation.disks, evaluation.at_ms);
   if (state.room <= detector::kAmpleRoom) return DiskHeadroom::kTight;
-  const bool may_fill = !evaluation.growth.caveat.empty() && state.usage > state.room;
+  const bool may_fill = evaluation.growth.is_incomplete() && state.usage > state.room;
   return disks.empty() || may_fill ? DiskHeadroom::kUnknown : DiskHeadroom::kAmple;
 }
 
@@ -79,36 +79,20 @@ std::vector<model::BookieView> registered_bookies(const Situation& situation) {
   return bookies;
 }
 
+bool reports_failing_writes(const model::Finding& finding) {
+  return finding.rule == model::RuleId::kWritableBookiesLow && finding.severity == model::Severity::kCritical;
+}
+
 bool writes_fail(const results::Evaluation& evaluation) {
-  return std::ranges::any_of(evaluation.findings, [](const model::Finding& finding) {
-    return finding.rule == "writable_bookies_low" && finding.severity == model::Severity::kCritical;
-  });
+  return std::ranges::any_of(evaluation.findings, reports_failing_writes);
 }
 
 const model::Finding* full_or_needed_bookie(const results::Evaluation& evaluation) {
   for (const model::Finding& finding : evaluation.findings) {
-    if (finding.rule == "bookie_read_only" && finding.severity == model::Severity::kCritical) return &finding;
+    if (finding.rule == model::RuleId::kBookieReadOnly && finding.severity == model::Severity::kCritical)
+      return &finding;
   }
   return nullptr;
-}
-
-std::optional<double> fullest_usage_after_freeing(const results::Evaluation& evaluation, std::int64_t freed_bytes) {
-  std::optional<double> fullest;
-  for (const DiskForecast& disk : ledger_disks(evaluation.disks)) {
-    const std::optional<double> usage = detector::usage_after_freeing(disk, static_cast<double>(freed_bytes));
-    if (!usage || disk.size_estimated) return std::nullopt;
-    fullest = std::max(fullest, usage);
-  }
-  return fullest;
-}
-
-std::optional<double> obstructing_compaction_threshold(const results::Evaluation& evaluation,
-                                                       std::int64_t freed_bytes) {
-  for (const DiskForecast& disk : ledger_disks(evaluation.disks)) {
-    const std::optional<double> usage = detector::usage_after_freeing(disk, static_cast<double>(freed_bytes));
-    if (usage > detector::highest_compactable_usage(disk)) return disk.compaction_threshold;
-  }
-  return std::nullopt;
 }
 
 bool ends_disk_risk(const results::Evaluation& evaluation, std::span<const DiskForecast> disks_after) {
@@ -119,7 +103,7 @@ bool ends_disk_risk(const results::Evaluation& evaluation, std::span<const DiskF
   const WorstDisk before = worst_disk_values(evaluation.disks, evaluation.at_ms);
   const WorstDisk after = worst_disk_values(disks_after, evaluation.at_ms);
   if (after.days_left < kMinDaysLeft) return false;
-  const bool growth_is_uncertain = !evaluation.growth.caveat.empty();
+  const bool growth_is_uncertain = evaluation.growth.is_incomplete();
   if (growth_is_uncertain && after.room < 2 * before.room) return false;
   const bool was_forecast_to_fill = before.days_left > 0 && before.days_left != results::kUnlimited;
   if (was_forecast_to_fill) return after.days_left >= 2 * before.days_left;

@@ -41,18 +41,11 @@ std::vector<model::BookieView> registered_bookies(const Situation& situation);
 
 // True if the bookies cannot store new ledgers. Brokers then cannot save cursor positions, and delete no ledgers.
 bool writes_fail(const results::Evaluation& evaluation);
+bool reports_failing_writes(const model::Finding& finding);
 
 // Returns the finding of a bookie that is read-only, unless it has ample space and writes do not need it. Returns
 // nullptr if there is none. The pointer refers to `evaluation`.
 const model::Finding* full_or_needed_bookie(const results::Evaluation& evaluation);
-
-// Returns the usage of the fullest ledger disk after `freed_bytes`, with all copies, are deleted and compacted. Returns
-// nullopt unless the bookies report the sizes of all ledger disks.
-std::optional<double> fullest_usage_after_freeing(const results::Evaluation& evaluation, std::int64_t freed_bytes);
-
-// Returns the majorCompactionThreshold of a ledger disk on which it may keep a compaction from freeing its share of
-// `freed_bytes`, or nullopt if there is none.
-std::optional<double> obstructing_compaction_threshold(const results::Evaluation& evaluation, std::int64_t freed_bytes);
 
 // True if `disks_after`, a result of detector::forecast_after_cleanup(), keeps the disks from filling soon: at least 14
 // days must be left. If a disk was forecast to fill, the time left must also double. Otherwise every disk must end up

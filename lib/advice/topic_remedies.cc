@@ -20,7 +20,7 @@ bool may_be_unlisted(const results::Evaluation& evaluation, std::string_view top
   const auto was_never_listed = [&](auto name) { return evaluation.find_topic(name)->totals.topics.listed == 0; };
   // A "not_listed" finding names only a namespace, so treat every topic in that namespace as possibly unlisted.
   const auto reports_unlisted = [&](const model::Finding& finding) {
-    return finding.cause == "not_listed" && finding.ns == model::namespace_of(topic);
+    return finding.cause == model::FindingCause::kNotListed && finding.ns == model::namespace_of(topic);
   };
   return std::ranges::any_of(evaluation.partitions_of(topic), was_never_listed) ||
          std::ranges::any_of(evaluation.findings, reports_unlisted);
@@ -45,7 +45,7 @@ std::string policy_text(const model::Policy<model::Retention>& policy) {
 
 bool has_overdue_rollover(const results::Evaluation& evaluation, std::string_view topic) {
   return std::ranges::any_of(evaluation.findings, [&](const model::Finding& finding) {
-    return finding.cause == "rollover_overdue" && model::without_partition(finding.subject) == topic;
+    return finding.cause == model::FindingCause::kRolloverOverdue && model::without_partition(finding.subject) == topic;
   });
 }
 

@@ -11,13 +11,10 @@
 #include <utility>
 
 #include "advice/cursor_remedies.h"
-#include "advice/headline.h"
 #include "advice/remedy.h"
 #include "advice/risk.h"
 #include "advice/usage/backlogs.h"
 #include "base/units.h"
-#include "detector/bookie/disks.h"
-#include "detector/compaction/compaction_safety.h"
 
 namespace tidemark::advice {
 namespace {
@@ -28,12 +25,13 @@ Urgency quota_urgency(const Usage& row) {
   if (!row.cursors || row.cursors->quota == nullptr) return Urgency::kNone;
   if (blocks_producers(*row.cursors->quota)) return Urgency::kBlocksWrites;
   // Eviction from a leaked subscription is not urgent, because no consumer is waiting for those messages.
-  return row.cause == Cause::kLeak ? Urgency::kNone : Urgency::kLosesMessages;
+  return row.problem() == Cause::kLeak ? Urgency::kNone : Urgency::kLosesMessages;
 }
 
 bool matters_more(const Usage* a, const Usage* b) {
   // A removal of idle subscriptions can include leaks, but its remedy is that of the idle ones.
-  if (a->cause != b->cause && (a->cause == Cause::kLeak || b->cause == Cause::kLeak)) return b->cause == Cause::kLeak;
+  if (a->problem() != b->problem() && (a->problem() == Cause::kLeak || b->problem() == Cause::kLeak))
+    return b->problem() == Cause::kLeak;
   if (a->is_major != b->is_major) return a->is_major;
   if (quota_urgency(*a) != quota_urgency(*b)) return quota_urgency(*a) > quota_urgency(*b);
   if (a->disk_bytes_in_two_weeks() != b->disk_bytes_in_two_weeks())
@@ -47,7 +45,8 @@ using GrowingGroups = std::set<std::pair<std::string_view, std::string_view>>;
 GrowingGroups find_growing_groups(const results::Evaluation& evaluation) {
   GrowingGroups groups;
   for (const model::Finding& finding : evaluation.findings) {
-    if (finding.rule == "subscription_count_growth" && finding.ns) groups.emplace(*finding.ns, finding.group);
+    if (finding.rule == model::RuleId::kSubscriptionCountGrowth && finding.ns)
+      groups.emplace(*finding.ns, finding.group);
   }
   return groups;
 }
@@ -55,19 +54,17 @@ GrowingGroups find_growing_groups(const results::Evaluation& evaluation) {
 // True if one of the rows that the default plan does not list has a warning.
 bool any_has_warning(const Rows& rows, const GrowingGroups& growing) {
   return std::ranges::any_of(rows, [&](const Usage* row) {
-    if (row->cause == Cause::kLeak) return false;
+    if (row->problem() == Cause::kLeak) return false;
     const std::pair group(model::namespace_of(row->topic), name_pattern_or_name(row->cursors->largest));
     return row->cursors->has_warning() || growing.contains(group);
   });
 }
 
 bool has_abandoned_backlog(const Usage* row) {
-  return row->cause == Cause::kLeak && row->cursors->largest.state != model::State::kUnused;
+  return row->problem() == Cause::kLeak && row->cursors->largest.state != model::State::kUnused;
 }
 
-bool is_leak_or_idle(const Usage& row) {
-  return (row.cause == Cause::kLeak || row.cause == Cause::kIdle) && row.cursors->is_listed;
-}
+bool is_leak(const Usage* row) { return row->problem() == Cause::kLeak; }
 
 // Returns the namespace and the name pattern that the row's subscriptions share.
 std::pair<std::string_view, std::string_view> group_of_row(const Usage& row) {
@@ -91,7 +88,7 @@ bool are_idle_rows_major(const DiskUsage& usage, const Rows& rows) {
   std::int64_t most_pinned_bytes = 0;
   double bytes_per_day = 0;
   for (const Usage* row : rows) {
-    if (row->cause != Cause::kIdle) continue;
+    if (row->problem() != Cause::kIdle) continue;
     bytes += row->size.disk_bytes;
     most_pinned_bytes = std::max(most_pinned_bytes, row->cursors->pinned.disk_bytes);
     bytes_per_day += row->disk_bytes_per_day;
@@ -99,24 +96,37 @@ bool are_idle_rows_major(const DiskUsage& usage, const Rows& rows) {
   return usage.is_major(std::max(bytes, most_pinned_bytes), bytes_per_day);
 }
 
-// Divides the idle subscriptions into sets that must be removed together, which can include leaks. Two rows are in one
-// set if they pin mostly the same ledgers, or if they have the same namespace and name pattern.
-std::vector<Rows> idle_sets(const DiskUsage& usage, const GrowingGroups& growing) {
+// Which rows a removal of idle subscriptions may include.
+enum class IdleScope : bool { kWithoutLeakingGroups, kWithLeaks };
+
+// Divides the idle subscriptions into sets that must be removed together. Two rows are in one set if they pin mostly
+// the same ledgers, or if they have the same namespace and name pattern. All leaks are in one set, as in one plan.
+std::vector<Rows> idle_sets(const DiskUsage& usage, const GrowingGroups& growing, IdleScope scope) {
   const std::vector<Usage>& rows = usage.rows;
+  std::set<std::pair<std::string_view, std::string_view>> excluded;
+  for (const Usage& row : rows) {
+    if (scope == IdleScope::kWithoutLeakingGroups && is_leak(&row)) excluded.insert(group_of_row(row));
+  }
+  const auto takes_part = [&](const Usage& row) {
+    if (!is_leak(&row) && row.problem() != Cause::kIdle) return false;
+    return row.cursors->is_listed && !excluded.contains(group_of_row(row));
+  };
+
   boost::disjoint_sets_with_storage<> sets(rows.size());
   std::map<std::pair<std::string_view, std::string_view>, std::size_t> by_pattern;
+  std::optional<std::size_t> last_leak;
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (!is_leak_or_idle(rows[i])) continue;
+    if (!takes_part(rows[i])) continue;
     const Cursors& cursors = *rows[i].cursors;
-    const std::size_t namesake = by_pattern.try_emplace(group_of_row(rows[i]), i).first->second;
-    sets.union_set(i, namesake);
+    sets.union_set(i, by_pattern.try_emplace(group_of_row(rows[i]), i).first->second);
+    if (is_leak(&rows[i])) sets.union_set(i, std::exchange(last_leak, i).value_or(i));
     for (const auto& [other, bytes] : cursors.shared_bytes) {
-      if (is_leak_or_idle(rows[other]) && 2 * bytes >= cursors.pinned.disk_bytes) sets.union_set(i, other);
+      if (takes_part(rows[other]) && 2 * bytes >= cursors.pinned.disk_bytes) sets.union_set(i, other);
     }
   }
   std::map<std::size_t, Rows> members;
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (is_leak_or_idle(rows[i])) members[sets.find_set(i)].push_back(&rows[i]);
+    if (takes_part(rows[i])) members[sets.find_set(i)].push_back(&rows[i]);
   }
 
   // Small sets share one step, because together they can fill a disk.
@@ -124,7 +134,7 @@ std::vector<Rows> idle_sets(const DiskUsage& usage, const GrowingGroups& growing
   Rows small;
   for (Rows& set : std::views::values(members)) {
     std::ranges::stable_sort(set, matters_more);
-    if (set.front()->cause != Cause::kIdle) continue;
+    if (set.front()->problem() != Cause::kIdle) continue;
     if (are_idle_rows_major(usage, set) || any_has_warning(set, growing)) {
       result.push_back(std::move(set));
     } else {
@@ -139,38 +149,50 @@ std::vector<Rows> idle_sets(const DiskUsage& usage, const GrowingGroups& growing
   return result;
 }
 
+bool frees_data(const detector::RemovalOutcome& outcome) {
+  return outcome.freed.bytes > 0 || outcome.freed.after_rollover_bytes > 0;
+}
+
 class StepBuilder {
  public:
   StepBuilder(const Situation& situation, const DiskUsage& usage) : situation_(situation), usage_(usage) {}
 
   std::vector<Action> build() && {
-    std::map<Cause, Rows> joined;
+    Rows leaks;
+    Rows unread;
     Rows single_backlogs;
+    Usage deleted{.cause = Cause::kDeleted, .object = kTheBookies};
     for (const Usage& row : usage_.rows) {
-      if (row.cause == Cause::kIdle || !is_listed(row) || !needs_step(row)) continue;
-      // One plan removes all leaks, and one scan reads all brokers.
-      if (row.cause == Cause::kLeak || row.cause == Cause::kBrokerUnread) {
-        joined[row.cause].push_back(&row);
-      } else if (row.cursors) {
-        single_backlogs.push_back(&row);
-      } else {
+      if (needs_compaction(row.cause)) add_deleted_data(row, deleted);
+      if (needs_compaction(row.cause) || row.problem() == Cause::kIdle || !is_listed(row) || !needs_step(row)) continue;
+      if (!row.cursors) {
         actions_.push_back(data_step(row));
+      } else if (is_leak(&row)) {
+        leaks.push_back(&row);
+      } else {
+        (row.problem() == Cause::kBrokerUnread ? unread : single_backlogs).push_back(&row);
       }
     }
-    for (Rows& rows : std::views::values(joined)) {
-      std::ranges::stable_sort(rows, matters_more);
-      Action step = backlog_step(rows, remedy_for(situation_, rows));
-      if (!is_useless_removal(step, rows)) actions_.push_back(std::move(step));
-    }
-    std::ranges::stable_sort(single_backlogs, matters_more);
+    // One compaction frees all deleted data, one scan reads all brokers, and one plan removes all leaks.
+    if ((deleted.size.disk_bytes > 0 || deleted.is_reported) && needs_step(deleted))
+      actions_.push_back(data_step(deleted));
+    for (Rows* rows : {&leaks, &unread, &single_backlogs}) std::ranges::stable_sort(*rows, matters_more);
+    if (!unread.empty()) actions_.push_back(backlog_step(unread, remedy_for(situation_, unread)));
     for (const Usage* row : single_backlogs | std::views::take(kMaxActionsPerKind))
       actions_.push_back(backlog_step({row}, remedy_for(situation_, *row)));
-    add_idle_steps();
+    add_removal_steps(leaks);
     mark_large_steps();
     return std::move(actions_);
   }
 
  private:
+  void add_deleted_data(const Usage& row, Usage& sum) const {
+    if (row.cause == Cause::kMaybeDeleted) sum.cause = row.cause;
+    sum.size += row.size;
+    sum.is_major = usage_.is_major(sum.size.disk_bytes, /*disk_bytes_per_day=*/0);
+    sum.is_reported = sum.is_reported || row.is_reported;
+  }
+
   // True if the row is large, and the disks are known to be short of space.
   bool is_space_needed(const Usage& row) const {
     // If only some topics are monitored, a large share of their data may be a small share of the disks.
@@ -191,15 +213,18 @@ class StepBuilder {
   }
 
   bool needs_step(const Usage& row) const {
-    if (row.is_sum_of_small_topics()) return is_space_needed(row);
+    if (row.is_sum_of_small_topics()) return row.cause != Cause::kPartialLedger && is_space_needed(row);
     if (row.cursors && row.cursors->quota != nullptr) return true;
-    switch (row.cause) {
+    switch (row.problem()) {
       case Cause::kLeak:
         return true;
       case Cause::kScheduledJob:
+      case Cause::kPartialLedger:
         return false;
       case Cause::kKept:
+      case Cause::kKeptIdle:
         return row.cursors->has_warning() || may_space_be_needed(row);
+      case Cause::kReconnecting:
       case Cause::kIdle:
       case Cause::kJustUsed:
       case Cause::kPartlyConsumed:
@@ -213,6 +238,7 @@ class StepBuilder {
       case Cause::kTopicCompaction:
       case Cause::kDeduplication:
         return row.cursors->has_warning() || row.is_major;
+      case Cause::kRetainedBacklog:
       case Cause::kRetention: {
         const bool is_unlimited = row.retained->policy.value == model::Retention{-1, -1};
         if (is_unlimited) return row.is_major;
@@ -220,6 +246,7 @@ class StepBuilder {
       }
       case Cause::kOffloadFails:
         return row.is_major;
+      case Cause::kAwaitingCompaction:
       case Cause::kCompacted:
       case Cause::kOtherFiles:
         return may_space_be_needed(row);
@@ -228,6 +255,7 @@ class StepBuilder {
         if (row.is_reported) return row.is_major;
         return is_space_needed(row);
       case Cause::kDeleted:
+      case Cause::kUncollected:
         if (row.is_reported) return row.is_major || is_short_of_space(headroom_);
         return is_space_needed(row);
       case Cause::kMaybeDeleted:
@@ -239,7 +267,9 @@ class StepBuilder {
         if (situation_.snapshot.ledgers) return false;
         return row.is_reported || may_space_be_needed(row);
       case Cause::kActiveBacklog:
+      case Cause::kActiveReplication:
       case Cause::kUnread:
+      case Cause::kUnreadSpace:
       case Cause::kCollectorStopped:
       case Cause::kMarkedOffloaded:
       case Cause::kOrphans:
@@ -251,7 +281,7 @@ class StepBuilder {
   // True for a removal that is known to free nothing, unless it ends another problem or an abandoned backlog.
   bool is_useless_removal(const Action& step, const Rows& rows) const {
     if (std::ranges::any_of(rows, has_abandoned_backlog)) return false;
-    if (step.remedy.effect != Effect::kRemoves || step.promised_removal) return false;
+    if (step.remedy.effect != Effect::kRemoves || (step.outcome && frees_data(*step.outcome))) return false;
     if (step.urgency != Urgency::kNone || step.benefit == Benefit::kEndsRisk) return false;
     const auto has_no_backlog = [](const Usage* row) { return row->cursors->largest.state == model::State::kUnused; };
     const bool frees_nothing = step.frees_bytes ? *step.frees_bytes == 0 : std::ranges::all_of(rows, has_no_backlog);
@@ -259,25 +289,53 @@ class StepBuilder {
     return growing_groups_.empty();
   }
 
-  // Adds the actions for idle subscriptions, which may belong to periodic jobs. Their removal is suggested only if they
-  // or a disk have a warning.
-  void add_idle_steps() {
-    const bool disk_has_warning = has_disk_warning(evaluation_);
+  // Adds the steps for subscriptions without a consumer. No two of them list the same subscription. The default plan is
+  // preferred, because it needs no judgment about idle ones.
+  void add_removal_steps(const Rows& leaks) {
+    std::optional<Action> default_plan;
+    if (!leaks.empty()) default_plan = backlog_step(leaks, remedy_for(situation_, leaks));
+    const auto idle_fills_quota = [](const Usage& row) {
+      return row.problem() == Cause::kIdle && quota_urgency(row) != Urgency::kNone;
+    };
+    const bool leaves_risk =
+        has_disk_warning(evaluation_) && default_plan && default_plan->benefit != Benefit::kEndsRisk;
+    if (leaves_risk || (default_plan && std::ranges::any_of(usage_.rows, idle_fills_quota))) {
+      IdleSteps wider = idle_steps(IdleScope::kWithLeaks);
+      if (wider.removes_leaks) return static_cast<void>(std::ranges::move(wider.steps, std::back_inserter(actions_)));
+    }
+    if (default_plan && !is_useless_removal(*default_plan, leaks)) actions_.push_back(std::move(*default_plan));
+    std::ranges::move(idle_steps(IdleScope::kWithoutLeakingGroups).steps, std::back_inserter(actions_));
+  }
+
+  struct IdleSteps {
     std::vector<Action> steps;
+    bool removes_leaks = false;  // a step includes the leaks, and achieves notably more than the default plan
+  };
+
+  // Returns the actions for idle subscriptions, which may belong to periodic jobs. Their removal is suggested only if
+  // they or a disk have a warning.
+  IdleSteps idle_steps(IdleScope scope) const {
+    const bool disk_has_warning = has_disk_warning(evaluation_);
+    const auto replaces_default_plan = [&](const Action& step, const Rows& rows) {
+      if (step.remedy.effect != Effect::kRemoves || std::ranges::none_of(rows, is_leak)) return false;
+      return step.benefit == Benefit::kEndsRisk || step.urgency != Urgency::kNone || are_idle_rows_major(usage_, rows);
+    };
+    IdleSteps result;
     Rows all;
-    for (const Rows& rows : idle_sets(usage_, growing_groups_)) {
+    for (const Rows& rows : idle_sets(usage_, growing_groups_, scope)) {
       const bool offers_removal = disk_has_warning || any_has_warning(rows, growing_groups_);
-      steps.push_back(idle_step(rows, offers_removal));
+      const Action& step = result.steps.emplace_back(idle_step(rows, offers_removal));
+      result.removes_leaks = result.removes_leaks || replaces_default_plan(step, rows);
       std::ranges::copy(rows, std::back_inserter(all));
     }
     // Sets that free enough space only together share one step.
-    const bool is_one_enough = std::ranges::count(steps, Benefit::kEndsRisk, &Action::benefit) > 0;
-    if (disk_has_warning && steps.size() > 1 && !is_one_enough) {
-      all = first_groups(all);
-      Action joint = backlog_step(all, removal_remedy(situation_, all));
-      if (joint.benefit == Benefit::kEndsRisk) steps = {std::move(joint)};
-    }
-    std::ranges::move(steps, std::back_inserter(actions_));
+    const bool is_one_enough = std::ranges::count(result.steps, Benefit::kEndsRisk, &Action::benefit) > 0;
+    if (!disk_has_warning || result.steps.size() < 2 || is_one_enough) return result;
+    all = first_groups(all);
+    Action joint = backlog_step(all, removal_remedy(situation_, all));
+    if (joint.benefit != Benefit::kEndsRisk) return result;
+    const bool removes_leaks = replaces_default_plan(joint, all);
+    return {{std::move(joint)}, removes_leaks};
   }
 
   Action idle_step(const Rows& rows, bool offers_removal) const {
@@ -289,9 +347,8 @@ class StepBuilder {
   }
 
   static Action start_step(const Usage& row, Remedy remedy) {
-    const CauseDescriptor cause = descriptor_of(row.cause);
-    Action step{.cause = cause.name, .object = row.object, .remedy = std::move(remedy)};
-    step.category = cause.category;
+    const model::CauseDescriptor& cause = descriptor_of(row.problem());
+    Action step{.cause = cause.step_name, .object = row.object, .remedy = std::move(remedy), .data = cause.cause};
     // A step that only waits or asks does not say how the data can be freed.
     step.loss = step.remedy.effect == Effect::kUnknown ? Loss::kUnknown : cause.loss;
     return step;
@@ -320,18 +377,19 @@ class StepBuilder {
     step.held_bytes = std::max(held.disk_bytes, pinned.disk_bytes);
     step.urgency = quota_urgency(*at_quota);
 
-    const std::optional<Size> freed = freed_without_cursors(evaluation_, cursors);
+    const detector::FreedStorage freed = freed_without(situation_, cursors);
     detector::AssumedCleanup cleanup;
     cleanup.is_removed = [&](const model::CursorVerdict& cursor) { return contains(cursors, cursor); };
-    if (freed) cleanup.freed_bytes = freed->disk_bytes;
+    if (freed != detector::kUnknownSize) cleanup.freed_bytes = freed.disk_bytes;
+    if (cleanup.freed_bytes && step.remedy.effect == Effect::kRemoves) step.outcome = outcome_of(situation_, freed);
     predict_benefit(cleanup, step);
 
     if (step.urgency != Urgency::kNone && at_quota->cursors->quota != nullptr) {
       step.remedy.reason = quota_reason(*at_quota);
       step.named_groups.emplace_back(name_pattern_or_name(at_quota->cursors->largest));
-    } else if (step.remedy.effect == Effect::kRemoves && freed) {
-      describe_removal({*freed, freed_after_rollover(situation_, cursors)}, step);
-    } else if (step.remedy.reason.empty() && pinned.topic_bytes > 0) {
+    } else if (step.outcome && !frees_data(*step.outcome) && step.benefit == Benefit::kEndsRisk) {
+      step.remedy.reason = "This removal frees no space yet, but stops the growth.";
+    } else if (!step.outcome && step.remedy.reason.empty() && pinned.topic_bytes > 0) {
       step.remedy.reason =
           fmt::format("{} {}.", rows.size() > 1 ? "They hold about" : "It pins", format_bytes(pinned.topic_bytes));
     }
@@ -346,56 +404,35 @@ class StepBuilder {
     return fmt::format("A backlog quota drops unread messages of '{}'.", name);
   }
 
-  void describe_removal(const Freed& freed, Action& step) const {
-    if (freed.topic_bytes() == 0) {
-      const bool stops_growth = step.benefit == Benefit::kEndsRisk;
-      step.remedy.reason =
-          fmt::format("This removal frees no space yet{}.", stops_growth ? ", but stops the growth" : "");
-      return;
-    }
-    const detector::ClusterSize cluster = detector::cluster_size(situation_.snapshot, situation_.evaluation);
-    const detector::FreedByBookie freed_by_bookie =
-        detector::divide_freed_bytes(situation_.snapshot.bookies, cluster, freed.now.disk_bytes);
-    const detector::ClusterCompactionCheck compaction(registered_bookies(situation_), freed_by_bookie);
-    if (headroom_ == DiskHeadroom::kAtRisk && compaction.has_admin_api && !compaction.refusals.empty()) {
-      step.remedy.reason = "The space is then freed by a compaction, which is not safe yet; the plan says what to do.";
-      return;
-    }
-    step.remedy.reason = "This removal " + removal_outcome_text(situation_, freed);
-    step.promised_removal = freed;
-  }
-
   Action data_step(const Usage& row) const {
     Action step = start_step(row, remedy_for(situation_, row));
     step.held_bytes = row.size.disk_bytes;
     step.held_bytes_per_day = row.disk_bytes_per_day;
     // Retained data is kept on purpose, so its size counts toward the ranking only while it fills the disks.
     const bool causes_growth = usage_.is_major(/*disk_bytes=*/0, row.disk_bytes_per_day);
-    const bool size_counts = row.cause != Cause::kRetention || (is_short_of_space(headroom_) && causes_growth);
+    const bool size_counts = row.problem() != Cause::kRetention || (is_short_of_space(headroom_) && causes_growth);
     if (size_counts) step.held_bytes_in_two_weeks = row.disk_bytes_in_two_weeks();
 
     detector::AssumedCleanup cleanup;
     if (step.remedy.effect != Effect::kStopsGrowth) cleanup.freed_bytes = row.size.disk_bytes;
     if (row.retained) cleanup.stopped_retention = row.retained->growth;
-    cleanup.stops_unexplained = row.cause == Cause::kOtherFiles;
+    cleanup.stops_unexplained = row.problem() == Cause::kOtherFiles;
+    if (step.remedy.effect == Effect::kCompacts) step.outcome = outcome_of_compaction(situation_);
     predict_benefit(cleanup, step);
-    const bool is_deleted_data = step.category == Category::kDeleted || row.cause == Cause::kMaybeDeleted;
+    const bool is_deleted_data = step.category() == Category::kDeleted || row.problem() == Cause::kMaybeDeleted;
     if (is_deleted_data) {
       // How much a compaction frees is unknown unless it is promised.
       if (step.remedy.effect != Effect::kCompacts) step.frees_bytes.reset();
       const bool is_large_and_reported = row.is_major && row.is_reported;
       if (is_large_and_reported && has_full_or_needed_bookie_) step.urgency = Urgency::kBlocksWrites;
     }
-    if (step.remedy.reason.empty()) step.remedy.reason = data_reason(row, step.remedy.effect);
+    if (!step.outcome && step.remedy.reason.empty()) step.remedy.reason = data_reason(row);
     return step;
   }
 
-  std::string data_reason(const Usage& row, Effect effect) const {
+  std::string data_reason(const Usage& row) const {
     const std::int64_t bytes = row.size.disk_bytes;
     if (bytes == 0) return {};
-    const std::optional<double> usage_after = fullest_usage_after_freeing(evaluation_, bytes);
-    if (effect == Effect::kCompacts && usage_after)
-      return fmt::format("That would leave the disk about {:.0f}% full.", 100 * *usage_after);
     const std::string share = share_text(bytes, usage_.total_disk_bytes);
     if (row.size.topic_bytes == 0) return fmt::format("That data takes {} of the {}.", share, usage_.total_name());
     return fmt::format("That data is {}, or {} of the {}.", format_bytes(row.size.topic_bytes), share,
@@ -405,7 +442,7 @@ class StepBuilder {
   // Sets what the step frees, and whether it ends the risk, if `cleanup` is its result.
   void predict_benefit(const detector::AssumedCleanup& cleanup, Action& step) const {
     const Effect effect = step.remedy.effect;
-    const bool needs_broker_to_write = effect == Effect::kReleases && step.category != Category::kDeleted;
+    const bool needs_broker_to_write = effect == Effect::kReleases && step.category() != Category::kDeleted;
     if (effect == Effect::kUnknown || (needs_broker_to_write && writes_fail_)) return;
     if (effect != Effect::kInvestigates) step.frees_bytes = cleanup.freed_bytes;
     if (!is_short_of_space(headroom_)) return;
@@ -413,11 +450,7 @@ class StepBuilder {
     const std::vector<results::DiskForecast> disks = detector::forecast_after_cleanup(evaluation_, cleanup);
     const results::DiskForecast* urgent_before = detector::most_urgent_disk(evaluation_);
     const auto urgent_index = static_cast<std::size_t>(urgent_before - evaluation_.disks.data());
-    const results::DiskForecast& urgent_after = disks[urgent_index];
-    const bool has_known_size = urgent_after.usage_per_old_byte > 0;
-    step.may_stay_on_disk =
-        effect == Effect::kRemoves && obstructing_compaction_threshold(evaluation_, cleanup.freed_bytes.value_or(0));
-    if (step.has_promised_outcome() && has_known_size) step.disk_after = urgent_after;
+    if (step.outcome && step.outcome->is_promised()) step.disk_after = disks[urgent_index];
     if (!ends_disk_risk(evaluation_, disks)) return;
     step.benefit = Benefit::kEndsRisk;
     if (has_full_or_needed_bookie_) step.urgency = Urgency::kBlocksWrites;

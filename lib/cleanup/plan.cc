@@ -397,8 +397,8 @@ class Planner {
       removals.back().removal->warnings.insert(emptied->warning);
       removals.back().removal->cautions.merge(emptied->cautions());
     }
-    const auto freed =
-        freed_in_order(snapshot_, &topic, collect_subscription_names<std::vector<std::string_view>>(removals));
+    const auto freed = detector::freed_in_order(snapshot_, &topic,
+                                                collect_subscription_names<std::vector<std::string_view>>(removals));
     add_open_ledger_to_groups(retention::find_open_ledger(snapshot_, topic), removals);
     const model::Policy<model::Retention> retention = model::effective_retention(snapshot_, topic);
     for (std::size_t i = 0; i < removals.size(); ++i) {
@@ -424,8 +424,8 @@ class Planner {
 
 }  // namespace
 
-FreedStorage PlannedRemoval::frees() const {
-  FreedStorage total;
+detector::FreedStorage PlannedRemoval::frees() const {
+  detector::FreedStorage total;
   for (const auto& cursor : cursors) total += cursor.frees;
   return total;
 }
@@ -475,8 +475,8 @@ Removals Plan::all_members() const {
   return all;
 }
 
-FreedStorage Plan::frees() const {
-  FreedStorage total;
+detector::FreedStorage Plan::frees() const {
+  detector::FreedStorage total;
   for (const auto* removal : removals()) total += removal->frees();
   return total;
 }
@@ -518,15 +518,13 @@ Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evalu
   plan.source = options.source;
   if (!snapshot.has_all_bookies) plan.listed_bookies = snapshot.listed_bookies;
   const detector::ClusterSize cluster = detector::cluster_size(snapshot, evaluation);
-  plan.disk = fullest_disk(snapshot.bookies, cluster);
   plan.include = options.include;
   Planner(snapshot, evaluation, options).fill(plan);
-  const detector::FreedByBookie freed =
-      detector::divide_freed_bytes(snapshot.bookies, cluster, plan.frees().disk_bytes);
-  plan.compaction = detector::ClusterCompactionCheck(snapshot.bookies, freed);
+  plan.outcome = detector::predict_removal({snapshot.bookies, cluster}, plan.frees());
+  plan.reached_bookie_admin_api = plan.outcome.compaction.has_admin_api;
   if (!snapshot.selection_note.empty()) plan.notes.push_back(snapshot.selection_note);
   for (const auto& finding : evaluation.findings) {
-    if (finding.rule == "stale_topic_metadata")
+    if (finding.rule == model::RuleId::kStaleTopicMetadata)
       plan.notes.push_back("Stale topic metadata, not fixed by this plan: " + finding.subject + ": " + finding.summary);
   }
   return plan;

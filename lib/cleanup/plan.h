@@ -12,12 +12,11 @@
 
 #include "base/time.h"
 #include "cleanup/caution.h"
-#include "cleanup/disk_estimate.h"
 #include "cleanup/safeguards.h"
-#include "cleanup/topic_trim.h"
 #include "config/settings.h"
-#include "detector/compaction/compaction_safety.h"
+#include "detector/compaction/removal_outcome.h"
 #include "detector/naming/origin.h"
+#include "detector/storage/freed_storage.h"
 #include "model/consumer_identity.h"
 #include "model/results/evaluation.h"
 #include "model/selection.h"
@@ -43,7 +42,7 @@ struct PlannedCursor {
   std::optional<model::Position> last_confirmed;  // the topic's last entry; empty if the topic was unloaded
   // When `mark_delete` was read. It is not earlier than the topic's last load.
   OptionalTime position_ms;
-  FreedStorage frees;                               // bytes freed by this removal after the earlier ones in the plan
+  detector::FreedStorage frees;                     // bytes freed by this removal after the earlier ones in the plan
   std::optional<std::int64_t> backlog_age_seconds;  // a lower bound on the age of the oldest unread message
   // The backlog that the removal discards. It is an estimate on an unloaded topic, whose last ledger has no known size.
   std::optional<std::int64_t> backlog_bytes;
@@ -95,7 +94,7 @@ struct PlannedRemoval {
   std::set<std::string> risks;     // why the subscription may still be needed, in sentences
   std::set<std::string> warnings;  // the effects on the topic if the whole plan is applied
 
-  FreedStorage frees() const;
+  detector::FreedStorage frees() const;
   // True if the plan shows unread data on any partition.
   bool shows_backlog() const;
   // Returns a lower bound on the age of the oldest unacknowledged message on any partition.
@@ -122,10 +121,9 @@ struct PlannedGroup {
   // Advice on how the application can avoid leaving such subscriptions behind.
   std::string prevention;
   Answer answer = Answer::kNone;
-  bool is_main_cause = false;  // one of the largest groups, whose joint removal ends the disk's risk
 
   // parse_plan() leaves `frees` and `warnings` empty, because tidemark-cleanup computes them again from the cluster.
-  FreedStorage frees;  // what removing only this group frees
+  detector::FreedStorage frees;  // what removing only this group frees
   std::set<std::string> warnings;
 
   // Sets `answer`, and derives each member's `approved` and `declined` from it and from the member's `kept`.
@@ -153,7 +151,7 @@ struct UnlistedKeep {
 // A number of subscriptions, and the bytes that their removal frees.
 struct RemovalTotals {
   std::size_t subscriptions = 0;
-  FreedStorage frees;
+  detector::FreedStorage frees;
 };
 
 // Returns a one-line summary of a dry run: the size of the approved removals, the size of those that await approval,
@@ -170,26 +168,15 @@ struct PlanSource {
   std::string proxy_url = {};
 };
 
-// How far the fullest disk's usage (0 to 1) must fall to end the risk that the plan's scan found. A limit is empty if
-// no disk was at risk, or if the plan cannot reach it.
-struct DiskTarget {
-  std::optional<double> usage;  // enough even if all backlogs keep growing
-  // Enough if the groups with `is_main_cause` are removed completely, because their growth then ends.
-  std::optional<double> usage_without_main_causes;
-  std::size_t main_subscriptions = 0;  // the members of those groups, before any edit of the plan
-};
-
 struct Plan {
   TimeMs created_ms = 0;
   std::string cluster;  // the brokers' clusterName; empty if unknown
   PlanSource source;
   // How many bookies the brokers list. 0 if that is unknown, or if `source` leads to all of them.
   std::int64_t listed_bookies = 0;
-  // The fullest bookie ledger disk, if any bookie reported its usage.
-  std::optional<results::Disk> disk;
-  DiskTarget disk_target;
-  // Whether the bookies can be compacted safely after all removals. parse_plan() restores only `has_admin_api`.
-  detector::ClusterCompactionCheck compaction;
+  bool reached_bookie_admin_api = false;
+  // Of removing all groups. parse_plan() leaves it empty, because tidemark-cleanup reads the bookies again.
+  detector::RemovalOutcome outcome;
   model::ProtectionSet include;            // the protections that the user has waived
   std::vector<PlannedGroup> groups;        // largest first
   std::vector<PlannedRemoval> unselected;  // the members that narrow_plan() has taken out of `groups`
@@ -202,7 +189,7 @@ struct Plan {
   // Also returns `unselected`. Their use since the plan protects their namesakes.
   Removals all_members() const;
   // Returns the storage that is freed if all groups are removed.
-  FreedStorage frees() const;
+  detector::FreedStorage frees() const;
 };
 
 // Maps each topic that plan_lookups() has checked (without "-partition-N") to an error message, which is empty on

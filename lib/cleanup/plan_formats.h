@@ -9,8 +9,8 @@
 
 namespace tidemark::cleanup {
 
-// Returns the plan's summary as unescaped sentences: the storage freed, the usage of the fullest disk after the
-// cleanup, and any delayed messages.
+// Returns the plan's summary as unescaped sentences: the outcome of the removal, any delayed messages, and why a
+// bookie cannot be compacted.
 std::vector<std::string> plan_summary(const Plan& plan);
 
 // Renders the editable plan file that tidemark-cleanup applies.

@@ -102,11 +102,6 @@ std::optional<std::int64_t> parse_non_negative_count(const std::string& text) {
   return number >= 0 ? number : std::nullopt;
 }
 
-std::optional<double> parse_usage_ratio(const std::string& text) {
-  const auto number = parse_number<double>(text);
-  return number >= 0.0 && number <= 1.0 ? number : std::nullopt;
-}
-
 std::optional<std::int64_t> parse_plan_timestamp(const std::string& text) {
   constexpr TimeMs kYear10000 = 253402300800000;
   const OptionalTime time = parse_iso8601(replace_all(text, " ", "T"));  // YAML allows a space before the time
@@ -145,7 +140,7 @@ PlannedCursor read_cursor(YamlMapReader& fields) {
   }
   const auto bytes = fields.optional("frees_bytes", parse_non_negative_count);
   const auto offloaded = fields.optional("frees_offloaded_bytes", parse_non_negative_count).value_or(0);
-  cursor.frees = bytes ? FreedStorage{*bytes, std::min(offloaded, *bytes), true} : kUnknownSize;
+  cursor.frees = bytes ? detector::FreedStorage{*bytes, std::min(offloaded, *bytes), true} : detector::kUnknownSize;
   cursor.topic_created_ms = read_optional_time(fields, "topic_created");
   cursor.unloaded = fields.optional("unloaded", config::Flag::parse).value_or(false);
   cursor.moved_by_ttl = fields.optional("moved_by_ttl", config::Flag::parse).value_or(false);
@@ -213,7 +208,6 @@ PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) 
   const bool has_delayed_messages = fields.optional("delayed_messages", config::Flag::parse).value_or(false);
   group.not_listed = static_cast<std::size_t>(fields.optional("idle_not_listed", parse_non_negative_count).value_or(0));
   group.connected = static_cast<std::size_t>(fields.optional("connected", parse_non_negative_count).value_or(0));
-  group.is_main_cause = fields.optional("main_cause", config::Flag::parse).value_or(false);
   group.overlap = fields.optional("overlap", parse_utf8_text).value_or("");
   group.owner = fields.optional("owner", parse_utf8_text).value_or("");
   group.last_consumer = fields.optional("last_consumer", parse_utf8_text).value_or("");
@@ -246,7 +240,7 @@ PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) 
   group.set_answer(is_approved ? Answer::kApproved : Answer::kNone);
   if (has_delayed_messages && group.members.size() > 1)
     reject(node, "a subscription with delayed messages needs a block of its own");
-  fields.reject_unread_keys({"evidence", "frees_bytes", "warnings"});
+  fields.reject_unread_keys({"evidence", "frees_bytes", "warnings", "main_cause"});
   return group;
 }
 
@@ -275,29 +269,6 @@ config::Bookies read_bookies(YamlMapReader fields) {
   return bookies;
 }
 
-results::Disk read_disk(YamlMapReader fields) {
-  results::Disk disk;
-  disk.bookie = fields.required("bookie", parse_utf8_text);
-  disk.usage = fields.required("usage", parse_usage_ratio);
-  disk.size_estimated = fields.has("estimated_bytes_per_disk");
-  const auto bytes =
-      fields.optional(disk.size_estimated ? "estimated_bytes_per_disk" : "bytes_per_disk", parse_non_negative_count);
-  if (bytes > 0) disk.usage_per_old_byte = 1 / static_cast<double>(*bytes);
-  disk.live_usage = fields.optional("live_usage", parse_usage_ratio);
-  disk.compaction_threshold = model::Compaction().assumed_major_threshold();
-  fields.reject_unread_keys({});
-  return disk;
-}
-
-DiskTarget read_disk_target(YamlMapReader fields) {
-  DiskTarget target;
-  target.usage = fields.optional("usage", parse_usage_ratio);
-  target.usage_without_main_causes = fields.required("usage_without_main_causes", parse_usage_ratio);
-  target.main_subscriptions = static_cast<std::size_t>(fields.required("main_subscriptions", parse_non_negative_count));
-  fields.reject_unread_keys({});
-  return target;
-}
-
 Plan read_plan(const YamlValue& document) {
   if (std::ranges::count(document.items, "tidemark_plan", &YamlValue::text) == 0)
     reject(document, "this is not a Tidemark plan, or it was not written with --format yaml");
@@ -314,10 +285,8 @@ Plan read_plan(const YamlValue& document) {
   plan.source.config = fields.optional("config", parse_utf8_text).value_or("");
   plan.source.state = fields.optional("state", parse_utf8_text).value_or("");
   if (fields.has("bookies")) plan.source.bookies = read_bookies(YamlMapReader(fields.peek("bookies")));
-  plan.compaction.has_admin_api = fields.required("reached_bookie_admin_api", config::Flag::parse);
+  plan.reached_bookie_admin_api = fields.required("reached_bookie_admin_api", config::Flag::parse);
   plan.listed_bookies = fields.optional("listed_bookies", parse_non_negative_count).value_or(0);
-  if (fields.has("fullest_disk")) plan.disk = read_disk(YamlMapReader(fields.peek("fullest_disk")));
-  if (fields.has("disk_target")) plan.disk_target = read_disk_target(YamlMapReader(fields.peek("disk_target")));
   for (const auto& entry : fields.list("include")) {
     if (const auto added = add_waived_protections(entry.text, plan.include); !added)
       reject(entry, added.error().text());
@@ -339,6 +308,7 @@ Plan read_plan(const YamlValue& document) {
     const std::string group = skipped.optional("group", parse_utf8_text).value_or(subscription);
     plan.skipped.push_back({topic, subscription, reason, group});
   }
+  // Version 1.0.0 stored estimates of the disks, which the cleanup now measures. A group had `main_cause`.
   fields.reject_unread_keys({"bookies", "fullest_disk", "disk_target"});
   return plan;
 }

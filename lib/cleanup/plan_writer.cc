@@ -8,7 +8,6 @@
 
 #include "base/formats/json/json_writer.h"
 #include "base/formats/text/escape.h"
-#include "base/rounded.h"
 #include "base/units.h"
 #include "cleanup/plan_formats.h"
 #include "cleanup/plan_groups.h"
@@ -45,7 +44,7 @@ std::string yaml_line(std::string_view key, std::string_view value) {
 
 std::string yaml_number(std::optional<std::int64_t> number) { return number ? std::to_string(*number) : "null"; }
 
-std::optional<std::int64_t> known_bytes(const FreedStorage& freed) {
+std::optional<std::int64_t> known_bytes(const detector::FreedStorage& freed) {
   return freed.known ? std::optional(freed.bytes) : std::nullopt;
 }
 
@@ -112,7 +111,6 @@ std::string group_as_yaml(const PlannedGroup& group, TimeMs now) {
   if (const auto& pattern = group.members.front().group; pattern != group.name)
     text += yaml_line("    pattern", pattern);
   if (group.members.front().has_delayed_messages) text += "    delayed_messages: true\n";
-  if (group.is_main_cause) text += "    main_cause: true\n";
   text += yaml_line("    evidence", group_summary(group, now));
   text +=
       fmt::format("    connected: {}\n    frees_bytes: {}\n", group.connected, yaml_number(known_bytes(group.frees)));
@@ -139,33 +137,16 @@ std::string unlisted_keeps_as_yaml(const std::vector<UnlistedKeep>& keeps) {
   return text + "\n";
 }
 
-std::string source_and_disk_as_yaml(const Plan& plan) {
+std::string source_as_yaml(const Plan& plan) {
   const auto& source = plan.source;
   std::vector<std::string> urls;
   std::ranges::transform(source.bookies.urls, std::back_inserter(urls), yaml_string);
   auto text = fmt::format("url: {}\n{}{}bookies: {{metrics_port: {}, urls: [{}]}}\n", yaml_string(source.url),
                           yaml_line("config", source.config), yaml_line("state", source.state),
                           source.bookies.metrics_port, fmt::join(urls, ", "));
-  text += fmt::format("reached_bookie_admin_api: {}\n", plan.compaction.has_admin_api);
+  text += fmt::format("reached_bookie_admin_api: {}\n", plan.reached_bookie_admin_api);
   text += yaml_line("proxy_url", source.proxy_url);
   if (plan.listed_bookies > 0) text += fmt::format("listed_bookies: {}\n", plan.listed_bookies);
-  if (const auto& disk = plan.disk) {
-    // The factor that converts freed bytes, including all replicas, to this disk's usage. For example, 500 GB means
-    // that deleting 5 GB from the cluster lowers the disk's usage by one percentage point.
-    const auto bytes_per_full_disk =
-        disk->usage_per_old_byte > 0 ? std::optional(rounded(1 / disk->usage_per_old_byte)) : std::nullopt;
-    const std::string_view size_key = disk->size_estimated ? "estimated_bytes_per_disk" : "bytes_per_disk";
-    std::string fields = fmt::format("bookie: {}, usage: {:.4f}, {}: {}", yaml_string(disk->bookie), disk->usage,
-                                     size_key, yaml_number(bytes_per_full_disk));
-    // The cleanup measures a disk again only if its bookie reports the size.
-    if (disk->size_estimated && disk->live_usage) fields += fmt::format(", live_usage: {:.4f}", *disk->live_usage);
-    text += fmt::format("fullest_disk: {{{}}}\n", fields);
-  }
-  if (const DiskTarget& target = plan.disk_target; target.usage_without_main_causes) {
-    const std::string usage = target.usage ? fmt::format("{:.4f}", *target.usage) : "null";
-    text += fmt::format("disk_target: {{usage: {}, usage_without_main_causes: {:.4f}, main_subscriptions: {}}}\n",
-                        usage, *target.usage_without_main_causes, target.main_subscriptions);
-  }
   return text;
 }
 
@@ -211,24 +192,18 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
 
 std::vector<std::string> plan_summary(const Plan& plan) {
   if (plan.groups.empty()) return {"The plan lists no subscription to remove."};
-  const auto frees = plan.frees();
-  const bool frees_nothing = frees.known && frees.bytes == 0 && frees.after_rollover_bytes == 0;
-  const bool has_backlog = std::ranges::any_of(plan.removals(), &PlannedRemoval::shows_backlog);
-  const std::string outcome = frees_nothing && has_backlog
-                                  ? "no space yet; a retention policy or another subscription may keep the messages"
-                                  : to_text(frees);
-  std::vector lines{
-      fmt::format("The plan lists {} in {}. Approving all would free {}.",
-                  counted(plan.removals().size(), "subscription"), counted(plan.groups.size(), "group"), outcome),
-      disk_estimate_text(plan.disk, frees)};
+  std::vector lines{fmt::format("The plan lists {} in {}. {}", counted(plan.removals().size(), "subscription"),
+                                counted(plan.groups.size(), "group"), outcome_sentence("Approving all", plan.outcome))};
+  if (plan.frees() == detector::FreedStorage{} && std::ranges::any_of(plan.removals(), &PlannedRemoval::shows_backlog))
+    lines.emplace_back("A retention policy or another subscription may keep the messages.");
   if (const auto delayed = std::ranges::count_if(plan.removals(), &PlannedRemoval::has_delayed_messages); delayed > 0) {
     lines.push_back(
         fmt::format("{} would lose delayed messages that are not yet due.", counted(delayed, "subscription")));
   }
   if (const auto kept = std::ranges::count_if(plan.removals(), &PlannedRemoval::kept); kept > 0)
     lines.push_back(fmt::format("These numbers include {} with `keep: true`.", counted(kept, "subscription")));
-  if (!plan.disk) return lines;
-  for (const auto& refusal : plan.compaction.refusals) lines.push_back("Cannot compact " + refusal);
+  if (plan.outcome.obstacle == detector::Obstacle::kUsageUnknown) return lines;
+  for (const auto& refusal : plan.outcome.compaction.refusals) lines.push_back("Cannot compact " + refusal);
   return lines;
 }
 
@@ -250,10 +225,10 @@ cluster: {}
 
 remove:{}
 )",
-      plan.compaction.has_admin_api ? "#   tidemark-cleanup FILE --apply --compact   then also compact the bookies\n"
+      plan.reached_bookie_admin_api ? "#   tidemark-cleanup FILE --apply --compact   then also compact the bookies\n"
                                     : "",
-      format_iso8601(plan.created_ms), yaml_string(plan.cluster), source_and_disk_as_yaml(plan),
-      fmt::join(included, ", "), plan.groups.empty() ? " []" : "");
+      format_iso8601(plan.created_ms), yaml_string(plan.cluster), source_as_yaml(plan), fmt::join(included, ", "),
+      plan.groups.empty() ? " []" : "");
   for (const auto& group : plan.groups) text += group_as_yaml(group, plan.created_ms);
   text += unlisted_keeps_as_yaml(plan.unlisted_keeps);
   text += plan.skipped.empty() ? "skipped: []\n" : "skipped:\n";

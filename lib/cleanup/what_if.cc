@@ -102,7 +102,7 @@ void preview_partition(const model::Snapshot& snapshot, const results::Evaluatio
   }
   if (names.empty()) return;
   const std::shared_ptr<const model::TopicView> view = evaluation.find_view(partition.name);
-  const auto freed = freed_in_order(snapshot, view.get(), names);
+  const auto freed = detector::freed_in_order(snapshot, view.get(), names);
   for (std::size_t i = 0; i < freed.size(); ++i) freeing[i]->frees += freed[i];
 }
 
@@ -226,7 +226,7 @@ std::string what_if_json(const ExpirationPreview& result) {
     json.member("subscriptions", result.subscriptions);
     json.member("expiring", result.expiring);
     json.member("protected_or_silenced", result.protected_or_silenced_count);
-    FreedStorage lower_bound = result.frees;
+    detector::FreedStorage lower_bound = result.frees;
     lower_bound.known = true;
     write_members(json, lower_bound);
     json.member("frees_complete", result.frees.known);

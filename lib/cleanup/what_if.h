@@ -10,7 +10,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "cleanup/topic_trim.h"
+#include "detector/storage/freed_storage.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
 
@@ -38,7 +38,7 @@ struct ExpiringSubscription {
   std::int64_t affected_partitions = 0;
   std::optional<std::int64_t> longest_pause_seconds;  // the longest pause after which a consumer returned
   std::optional<std::int64_t> pinned_bytes;
-  FreedStorage frees;                      // bytes freed on the partitions where it expires at once; 0 if protected
+  detector::FreedStorage frees;            // bytes freed on the partitions where it expires at once; 0 if protected
   std::optional<std::string> keep_reason;  // the reason of the silence, if the subscription is silenced
   model::Protection protection = model::Protection::kNone;
   std::optional<Duration> topic_expire;  // the topic's own expiration time, which overrides the previewed one
@@ -54,7 +54,7 @@ struct ExpirationPreview {
   // The number of subscriptions at risk of expiring, including those omitted from the lists.
   std::int64_t expiring = 0;
   std::int64_t protected_or_silenced_count = 0;  // those that are protected or silenced, and that `expire` applies to
-  FreedStorage frees;
+  detector::FreedStorage frees;
   std::vector<std::string> not_evaluated;  // one sentence for each reason why subscriptions may be missing
 };
 

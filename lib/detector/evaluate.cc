@@ -13,7 +13,9 @@
 #include "detector/bookie/measure_disks.h"
 #include "detector/bookie/outage.h"
 #include "detector/bookie/status.h"
+#include "detector/causes/outside_topics.h"
 #include "detector/forecast/disk_history.h"
+#include "detector/forecast/extra_growth.h"
 #include "detector/forecast/forecast.h"
 #include "detector/forecast/growth.h"
 #include "detector/forecast/publish_history.h"
@@ -21,7 +23,6 @@
 #include "detector/removed.h"
 #include "detector/rules/registry.h"
 #include "detector/storage/cluster_storage.h"
-#include "detector/storage/extra_growth.h"
 #include "detector/topic_evaluator.h"
 #include "detector/topic_totals.h"
 #include "model/names.h"
@@ -34,6 +35,10 @@ void update_bookie_history(const model::Snapshot& snapshot, history::History& hi
   if (snapshot.clock_measured) history.adjust_to_clock({snapshot.at_ms, snapshot.clock_offset});
   observe_bookie_status(snapshot, history.series());
   observe_garbage(snapshot, history.series());
+}
+
+bool needs_inspection(const model::Finding& finding) {
+  return !finding.is_state() && rule_with(finding.rule).reads_internal_stats;
 }
 
 // Evaluates the topics of one poll in name order, and adds them to the evaluation.
@@ -85,6 +90,7 @@ class AllTopicsEvaluator {
     evaluator_.run_rules(unpacked.topic);
     std::vector<model::Finding> findings = evaluator_.commit(unpacked);
     const bool has_findings = !findings.empty();
+    record.has_ledger_finding = evaluator_.result().needed_by_rule || std::ranges::any_of(findings, needs_inspection);
     std::ranges::move(findings, std::back_inserter(out_.findings));
     const bool has_new_history = updater_.store(record);
 
@@ -138,11 +144,11 @@ bool is_reported_by(const model::Shard& shard, const model::Finding& finding) {
   return !finding.ns || shard.owns(*finding.ns);
 }
 
-void run_cluster_rules(std::string_view prefix, const model::Snapshot& snapshot, const Thresholds& thresholds,
-                       history::History& history, results::Evaluation& evaluation) {
+void run_cluster_rules(std::span<const model::RuleId> only, const model::Snapshot& snapshot,
+                       const Thresholds& thresholds, history::History& history, results::Evaluation& evaluation) {
   std::vector<const Rule*> selected;
   std::ranges::copy_if(all_rules(), std::back_inserter(selected),
-                       [&](const Rule* rule) { return rule->name.starts_with(prefix); });
+                       [&](const Rule* rule) { return only.empty() || std::ranges::count(only, rule->id) > 0; });
   for (const auto* rule : selected) {
     if (rule->update != nullptr) rule->update({snapshot, thresholds, history.series(), evaluation});
   }
@@ -179,8 +185,9 @@ results::Evaluation evaluate(const model::Snapshot& snapshot, history::TopicSour
   evaluation.measured_disks = measure_disks(snapshot, history.series(), evaluation);
   break_down_disk_usage(snapshot, evaluation);
   add_forecast(snapshot, thresholds, history, evaluation);
-  run_cluster_rules(options.cluster_rule_prefix, snapshot, thresholds, history, evaluation);
+  run_cluster_rules(options.only_cluster_rules, snapshot, thresholds, history, evaluation);
   sort_by_severity(evaluation.findings);
+  evaluation.storage.outside_topics = divide_outside_topics(evaluation);
   return evaluation;
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include <string_view>
+#include <vector>
 
 #include "detector/naming/patterns.h"
 #include "detector/thresholds.h"
@@ -15,8 +15,8 @@ struct EvaluateOptions {
   // The previous poll of the same cluster, with the same history and settings; see IdleTopics. If it is null, every
   // topic is evaluated.
   const model::Snapshot* previous_snapshot = nullptr;
-  // Runs only the cluster-wide rules whose names start with this prefix. Used to speed up simulations.
-  std::string_view cluster_rule_prefix = {};
+  // If it is not empty, no other cluster-wide rule runs. Used to speed up simulations.
+  std::vector<model::RuleId> only_cluster_rules = {};
 };
 
 // Returns the state of every cursor and the problems found in one poll. Evaluation has three steps:

@@ -16,14 +16,14 @@ void add_retained_findings(const TopicContext& c, std::vector<model::Finding>& f
   const auto current = findings.size();
   const auto retain = [&](const std::vector<history::LastFinding>& previous, const model::CursorView* cursor) {
     for (const auto& last : previous) {
-      const auto* rule = find_rule(last.rule);
-      if (rule == nullptr || (cursor == nullptr && !rule->reads_internal_stats)) continue;
+      const Rule& rule = rule_with(last.rule);
+      if (cursor == nullptr && !rule.reads_internal_stats) continue;
       const auto is_same = [&](const model::Finding& other) {
         return other.rule == last.rule &&
                (cursor != nullptr ? other.cursor == cursor->name : other.affected_cursor().empty());
       };
       if (std::ranges::any_of(std::span(findings).first(current), is_same)) continue;
-      RuleOutput out{*rule, findings, measurements};
+      RuleOutput out{rule, findings, measurements};
       auto& finding = cursor != nullptr ? out.add_cursor(c.topic, *cursor) : out.add_topic(c.topic);
       finding.severity = last.severity;
       finding.since_ms = last.since_ms;

@@ -32,6 +32,14 @@ struct Thresholds : config::Detect {
   // A client has stopped leaking if it has left no subscription for this long.
   Duration leak_ends_after() const { return 3 * growth_window; }
 
+  // The length of the daily cycle of traffic and compaction. A `disk_window` that cannot hold two days scales the whole
+  // forecast down, which lets a test fill a real disk in minutes.
+  Duration day() const {
+    if (disk_window >= std::chrono::days{2}) return std::chrono::days{1};
+    return std::max(Duration{1}, disk_window / 14);
+  }
+  Duration week() const { return 7 * day(); }
+
   // True if an override, owner or silence needs the group of every subscription.
   bool selects_by_group() const {
     const auto has_group = [](const auto& rule) { return !rule.selector.group.empty(); };

@@ -10,6 +10,7 @@
 #include "base/formats/text/escape.h"
 #include "base/log.h"
 #include "base/rounded.h"
+#include "detector/causes/backlog_causes.h"
 #include "detector/cursor/states.h"
 #include "detector/cursor/verdict.h"
 #include "detector/forecast/constants.h"
@@ -254,7 +255,9 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
   const auto min_age =
       find_namespace_override(thresholds_.overrides, evaluated.topic.ns).value_or(thresholds_.abandoned_after);
   result_.totals.topics.long_empty = is_long_empty(evaluated, result_.totals.topics, min_age) ? 1 : 0;
-  project_topic_growth(evaluated);
+  const bool has_own_projection = needs_own_projection(evaluated, result_.totals.topics, thresholds_);
+  result_.projection.reset();
+  if (has_own_projection) project_topic_growth(evaluated);
   const auto* trim = slowest_ ? &trim_ : nullptr;
   const results::TopicProjection* projection = result_.projection ? &*result_.projection : nullptr;
   const TopicContext context{snapshot_, *topic_,    thresholds_,   cursors_, result_.cursors,
@@ -265,6 +268,9 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
     if (rule->check_topic != nullptr) rule->check_topic(context, output);
   }
   add_retained_findings(context, findings_, out_);
+  size_ = size_to_remember(*topic_, result_.totals.topics).value_or(evaluated.last_size);
+  assign_backlog(evaluated, findings_, result_);
+  growth_.add(snapshot_, *topic_, has_own_projection, result_);
   assign_storage_to_teams();
   const auto needs_topic = [&](const Rule* rule) { return rule->needs_topic != nullptr && rule->needs_topic(context); };
   result_.needed_by_rule = std::ranges::any_of(all_rules(), needs_topic);
@@ -281,7 +287,7 @@ std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenT
   }
   unpacked.topic.topic_level.learned_groups = std::move(groups_.groups);
   for (const std::size_t i : groups_.new_lookalikes) unpacked.cursors[i]->verdict.is_lookalike = true;
-  remember_size(*topic_, result_.totals.topics, unpacked.topic.topic_level.last_size);
+  unpacked.topic.topic_level.last_size = size_;
   add_removed_cursors(topic_->name, unpacked.topic, snapshot_.at_ms, out_);
   // Save the findings before applying silences. A saved finding is repeated while its topic cannot be read, and must
   // regain its severity when the silence ends.
@@ -414,7 +420,7 @@ void TopicEvaluator::assign_storage_to_teams() {
   auto of_topic = OwnerMatcher::find_owner_in_properties(nullptr, ns_properties_);
   if (!of_topic) of_topic = by_pattern({}, {});
   owners.acknowledged = of_topic.value_or("");
-  if (stored.total() == stored.acknowledged()) return;
+  if (stored.backlog() == 0) return;
   const auto* slowest = slowest_cursor(result_.cursors);
   if (slowest != nullptr)
     owners.backlog = slowest->owner ? *slowest->owner : by_pattern(slowest->cursor, slowest->group).value_or("");
@@ -437,16 +443,7 @@ void TopicEvaluator::fill_bytes_freed_by_removals() {
 }
 
 void TopicEvaluator::project_topic_growth(const EvaluatedTopic& evaluated) {
-  result_.projection.reset();
-  result_.is_projected = needs_own_projection(evaluated, result_.totals.topics, thresholds_);
-  if (!result_.is_projected) {
-    result_.is_projected = growth_.add_to_pool(snapshot_, *topic_, result_.totals.topics);
-    growth_.add_unread_data(snapshot_, result_, /*is_counted=*/false);
-    return;
-  }
   result_.projection = project_topic(evaluated, cursors_, store_, result_.totals.topics, thresholds_);
-  growth_.add(result_, topic_->ns);
-  growth_.add_unread_data(snapshot_, result_, /*is_counted=*/!result_.projection);
   if (!result_.projection) return;
   const results::Traffic mean{.bytes_per_day = result_.projection->traffic.bytes_per_day};
   for (const auto& backlog : result_.projection->backlogs) {

@@ -70,6 +70,7 @@ class TopicEvaluator {
   // Each cursor's severity before it is lowered by a silence or by a reason to keep the subscription.
   std::vector<model::Severity> unmuted_severities_;
   GroupMemory groups_;
+  history::StoredSize size_;
   TrimView trim_;
   // The topic's slowest cursors. If any cursor position is unknown, this is empty and `trim_` must not be used.
   std::optional<retention::SlowestCursors> slowest_;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <ranges>
 #include <string>
 
 #include "exporter/metric_families.h"
@@ -62,29 +63,24 @@ void export_disk_used_bytes(Samples& out, const MetricSource& source) {
   out.add(source.cluster.with("part", "remainder"), disks->remainder_bytes);
 }
 
-// True if this source of disk growth is expected to continue. A backlog less than a day old does not count, because a
-// nightly job usually consumes it.
-bool is_expected_to_continue(const results::GrowthSource& source) {
-  return source.permanence != results::Permanence::kSameDay;
-}
-
 void export_growth_by_cause(Samples& out, const MetricSource& source) {
-  using results::GrowthCause;
   const auto& evaluation = *source.evaluation;
   std::map<std::string_view, double> per_day;
-  for (const auto cause : results::kGrowthCauses) per_day[name_of(cause)] = 0;
-  per_day.erase(name_of(GrowthCause::kUnexplained));
-  for (const auto& one : evaluation.growth.sources)
-    per_day[name_of(one.cause)] += is_expected_to_continue(one) ? one.bytes_per_day : 0;
+  for (const model::CauseDescriptor& cause : model::kCauses | std::views::take(model::kTopicCauseCount)) {
+    if (cause.growth != model::FindingCause::kNone) per_day[name_of(cause.growth)] = 0;
+  }
+  for (const auto& one : evaluation.growth.sources) {
+    if (one.is_expected()) per_day[name_of(descriptor_of(one.cause).growth)] += one.bytes_per_day;
+  }
   if (const std::optional<double> unexplained = evaluation.extra_growth.unexplained_bytes_per_day)
-    per_day[name_of(GrowthCause::kUnexplained)] = *unexplained;
+    per_day[name_of(model::FindingCause::kUnexplained)] = *unexplained;
   for (const auto& [cause, bytes] : per_day) out.add(source.cluster.with("cause", cause), bytes / kSecondsPerDay);
 }
 
 void export_growth_by_namespace(Samples& out, const MetricSource& source) {
   std::map<std::string_view, double> per_day;
   for (const auto& one : source.evaluation->growth.sources) {
-    if (is_expected_to_continue(one)) per_day[one.ns] += one.bytes_per_day;
+    if (one.is_expected()) per_day[one.ns] += one.bytes_per_day;
   }
   for (const auto& [ns, bytes] : per_day) out.add(source.namespace_labels(ns), bytes / kSecondsPerDay);
 }

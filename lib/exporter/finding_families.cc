@@ -32,14 +32,14 @@ LabelSet finding_subject_labels(const model::Finding& finding, const MetricSourc
 
 // Exports tidemark_finding. Findings are sorted by severity, so the series limit per rule drops the least severe ones.
 void export_each_finding(Samples& out, const MetricSource& source) {
-  std::map<std::string_view, std::size_t> per_rule;
+  std::map<std::pair<model::RuleId, model::State>, std::size_t> per_rule;
   // Findings with identical labels share one series, because Prometheus rejects duplicate series.
   std::map<LabelSet, int> series;
   for (const auto& finding : source.evaluation->findings) {
-    if (++per_rule[finding.rule] > source.limits.max_finding_series) continue;
+    if (++per_rule[finding.kind()] > source.limits.max_finding_series) continue;
     auto set = finding_subject_labels(finding, source)
-                   .with("cause", finding.cause)
-                   .with("rule", finding.rule)
+                   .with("cause", name_of(finding.cause))
+                   .with("rule", finding.rule_name())
                    .with("severity", model::name_of(finding.severity));
     ++series[std::move(set)];
   }
@@ -48,10 +48,11 @@ void export_each_finding(Samples& out, const MetricSource& source) {
 
 // Exports the number of findings per rule and severity that exceed the per-rule series limit.
 void export_findings_overflow(Samples& out, const MetricSource& source) {
-  std::map<std::string_view, std::size_t> per_rule;
+  std::map<std::pair<model::RuleId, model::State>, std::size_t> per_rule;
   std::map<std::pair<std::string_view, model::Severity>, std::int64_t> counts;
   for (const auto& finding : source.evaluation->findings) {
-    counts[{finding.rule, finding.severity}] += ++per_rule[finding.rule] > source.limits.max_finding_series ? 1 : 0;
+    counts[{finding.rule_name(), finding.severity}] +=
+        ++per_rule[finding.kind()] > source.limits.max_finding_series ? 1 : 0;
   }
   for (const auto& [key, count] : counts) {
     out.add(source.cluster.with("rule", key.first).with("severity", model::name_of(key.second)), count);

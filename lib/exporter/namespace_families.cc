@@ -78,8 +78,8 @@ void export_oldest_abandoned_time(Samples& out, const MetricSource& source) {
 }
 
 void export_bytes_by_cause(Samples& out, const LabelSet& labels, const results::StoredBytes& stored) {
-  for (const auto& cause : results::kStorageCauses) {
-    if (stored[cause.cause] > 0) out.add(labels.with("cause", cause.name), stored[cause.cause]);
+  for (const auto& [name, bytes] : stored.by_size_name()) {
+    if (bytes > 0) out.add(labels.with("cause", name), bytes);
   }
 }
 

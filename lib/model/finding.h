@@ -11,16 +11,19 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/time.h"
 #include "model/ages.h"
+#include "model/cause.h"
 #include "model/compact/optional_int64.h"
 #include "model/compact/shared_optional.h"
 #include "model/details.h"
 #include "model/names.h"
 #include "model/position.h"
 #include "model/protection.h"
+#include "model/rule_id.h"
 #include "model/snapshot.h"
 #include "model/states.h"
 #include "model/subscription_load.h"
@@ -86,6 +89,13 @@ enum class GroupBasis : std::uint8_t {
   kLookalike,   // its name alone, and its use proves that it is not in a learned group
 };
 
+// The part of a partition's data on the bookies that is kept because of one cursor. No other cursor has the same bytes.
+struct HeldBytes {
+  std::int64_t bytes = 0;
+  std::int64_t disk_bytes = 0;    // with all copies and entry headers
+  double disk_bytes_per_day = 0;  // the expected growth
+};
+
 // The state of one cursor and the measurements that support it. An empty optional means the value is unknown. All
 // names, also those in `details`, point into the results::Evaluation that the verdict comes from.
 struct CursorVerdict {
@@ -111,8 +121,9 @@ struct CursorVerdict {
   // cursor's pinned bytes.
   bool on_shadow_topic = false;
   Symptom symptom = Symptom::kNone;
-  bool kept_by_retention = false;  // the retention policy would keep its backlog after a removal
-  bool stale = false;              // true if the cursor's values come from an earlier poll
+  Cause cause = Cause::kActiveBacklog;  // why it keeps a backlog, by its last known state; see detector::cause_of()
+  bool kept_by_retention = false;       // the retention policy would keep its backlog after a removal
+  bool stale = false;                   // true if the cursor's values come from an earlier poll
   // True if this poll restored the cursor's finding from metrics stored in Prometheus.
   bool restored_from_prometheus = false;
   // True if the cursor is estimated, but not proven, to have been inactive for the period detect.abandoned_after.
@@ -175,6 +186,7 @@ struct CursorVerdict {
   // The backlog's forecast growth, averaged over the next ten days. Set only if the backlog is older than a day and its
   // consumer is not known to run on a schedule.
   OptionalInt64 growth_bytes_per_day;
+  SharedOptional<HeldBytes> held;  // only set if names_cursor(cause)
   // Set if the topic has ledgers in tiered storage. The byte counts above include them.
   SharedOptional<OffloadedBytes> offloaded;
   // The topic's slowest cursors, if there are several and this cursor is one of them. Otherwise null.
@@ -304,7 +316,11 @@ inline OffloadedBytes offloaded_or_zero(const CursorVerdict& verdict) {
 // A problem reported by a rule or implied by a cursor state.
 struct Finding {
   // True if the finding reports a cursor state, such as "abandoned", and not the result of a detection rule.
-  bool is_state() const { return parse_state_name(rule).has_value(); }
+  bool is_state() const { return rule == RuleId::kCursorState; }
+  // Returns what the findings of one rule, or of one cursor state, have in common.
+  std::pair<RuleId, State> kind() const { return {rule, state}; }
+  // Returns the name of the rule or the cursor state, for output.
+  std::string_view rule_name() const { return is_state() ? name_of(state) : name_of(rule); }
 
   // Returns the name of the cursor that this finding is about, for looking up its silence, protection and history.
   // Returns "" for a finding about a topic, so that silencing the cursor that causes it does not hide that finding.
@@ -313,12 +329,13 @@ struct Finding {
   // Copies the details, cause, owner and pinned bytes of the cursor whose state this finding reports.
   void copy_details(const CursorVerdict& verdict) {
     details = verdict.details;
-    if (verdict.symptom == Symptom::kOpenTransaction) cause = "open_transaction";
+    if (verdict.symptom == Symptom::kOpenTransaction) cause = FindingCause::kOpenTransaction;
     owner = verdict.owner.value_or("");
     pinned_bytes = verdict.pinned_bytes.value_or(0);
   }
 
-  std::string rule;  // name of the rule or cursor state that produced the finding
+  RuleId rule = RuleId::kCursorState;
+  State state = State::kUnknown;  // set only for RuleId::kCursorState
   Level level = Level::kCursor;
   Severity severity = Severity::kInfo;
   std::optional<std::string> topic;
@@ -330,8 +347,9 @@ struct Finding {
   // Supporting values to show to the operator. For program logic, prefer the typed members below.
   Details details;
   std::string group = {};  // the name pattern, if the finding is about a group of subscriptions
-  std::string cause = {};  // set by rules with several causes; the `cause` label of tidemark_finding
-  std::string owner = {};  // empty if unknown
+  FindingCause cause = FindingCause::kNone;
+  std::optional<Cause> stored_as = {};  // set if `bytes` is used disk space that has a remedy
+  std::string owner = {};               // empty if unknown
   // The size of the problem: the affected bytes, or the disk usage. The scan report sorts findings by these values.
   std::optional<std::int64_t> bytes = {};
   std::optional<double> usage_percent = {};

@@ -394,9 +394,6 @@ struct ReadCache {
 
 // Compaction status and settings from the bookie admin API.
 struct Compaction {
-  // Returns `major_threshold`, or the value in Pulsar's bookkeeper.conf if the bookie does not report it.
-  double assumed_major_threshold() const { return major_threshold.value_or(0.5); }
-
   std::optional<bool> major_suspended;
   std::optional<bool> minor_suspended;
   std::optional<bool> forced_when_full;          // bookie setting isForceGCAllowWhenNoSpace
@@ -458,6 +455,9 @@ struct BookieView {
   // set.
   std::map<std::string, double> index_usage_ratio;
   std::optional<int> writable_index_dirs;
+  // True if the admin API has listed the settings. One that is still empty then has its default; see settings.h in
+  // detector/bookie.
+  bool has_settings = false;
   FullDiskPolicy when_full;
   std::optional<double> usage_threshold;       // disk usage ratio (0 to 1) above which a directory counts as full
   std::optional<std::int64_t> capacity_bytes;  // total size of the ledger disks
@@ -477,8 +477,8 @@ struct BookieView {
   bool down = false;
   // The first poll since which the bookie has been `down` without interruption.
   OptionalTime down_since_ms;
-  bool refuses_connection = false;  // its HTTP port refuses connections
-  bool times_out = false;           // the last request for its metrics timed out
+  bool refuses_connection = false;     // its HTTP port refuses connections
+  bool is_listed_as_writable = false;  // in this poll, another bookie has found it registered as writable
 };
 
 // What the statistics of some topics show about writes to the bookies. A time is empty if no such write was seen.

@@ -178,7 +178,7 @@ class Explainer {
     } else {
       const std::int64_t now = *verdict_.reclaimable_bytes;
       const advice::CursorSet itself{{results::topic_of(verdict_), verdict_.cursor}};
-      const std::int64_t later = advice::freed_after_rollover(situation, itself);
+      const std::int64_t later = advice::freed_without(situation, itself).after_rollover_bytes;
       const bool frees_nothing = now == 0 && later == 0;
       const bool shares_pinned_ledger = verdict_.tie && known_pinned_bytes(verdict_) > 0;
       if (frees_nothing && shares_pinned_ledger) {
@@ -199,11 +199,11 @@ class Explainer {
 
   void explain_rule_findings(const advice::Situation& situation) {
     // The rules already mentioned. If a rule has a finding on several partitions, only the first is shown.
-    std::set<std::string_view> rules;
+    std::set<model::RuleId> rules;
     for (const auto& finding : evaluation_.findings) {
       if (finding.is_state() || !is_finding_for_subscription(finding, verdict_) || !rules.insert(finding.rule).second)
         continue;
-      add("{} (rule {})", finding.summary, finding.rule);
+      add("{} (rule {})", finding.summary, finding.rule_name());
       if (!verdict_.silence && !finding.is_silenced) other_remedies_.push_back(describe_remedy(situation, finding));
     }
   }
@@ -237,10 +237,9 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
   if (group.frees_bytes) {
     const auto members =
         group.listed > 0 ? counted(group.listed, "member") + " in the default plan" : "members without a consumer";
-    const std::int64_t now = *group.frees_bytes;
-    const std::int64_t later = advice::freed_after_rollover(situation, removable_members(situation.evaluation, group));
-    out.details.push_back(fmt::format("Removing the {} frees {}{}.", members, group.frees_complete ? "" : "at least ",
-                                      format_freed_bytes(format_bytes(now), now, later)));
+    const detector::FreedStorage freed =
+        advice::freed_without(situation, removable_members(situation.evaluation, group));
+    out.details.push_back(fmt::format("Removing the {} frees {}.", members, to_text(freed)));
   }
   if (group.overlap) out.details.push_back(cleanup::overlap_text(*group.overlap));
   add_remedy(situation, group, out);

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "advice/cursor_remedies.h"
-#include "advice/usage/backlogs.h"
 #include "base/units.h"
+#include "detector/causes/backlog_causes.h"
 #include "detector/cursor/verdict.h"
 #include "model/consumer_identity.h"
 #include "report/text/display_text.h"
@@ -96,7 +96,7 @@ std::int32_t count_ok_with_backlog_problem(const results::Evaluation& evaluation
       doubtful.emplace(results::topic_of(one), one.cursor);
   };
   evaluation.for_each_subscription({.notable = true}, add);
-  for (const auto& finding : evaluation.findings | std::views::filter(advice::is_reached_quota)) {
+  for (const auto& finding : evaluation.findings | std::views::filter(detector::is_reached_quota)) {
     const auto topic = model::without_partition(finding.topic.value());
     if (!finding.cursor) continue;
     if (const auto holder = evaluation.find_subscription(topic, *finding.cursor)) add(*holder);
@@ -189,11 +189,9 @@ std::string coverage_text(const results::Evaluation& evaluation) {
 }
 
 std::string reason_text(const results::Subscription& subscription, TimeMs now) {
-  auto parts = subscription_notes(subscription, now);
-  auto summary = detector::make_state_finding(subscription).summary;
-  if (summary.ends_with('.')) summary.pop_back();
-  parts.insert(parts.begin(), std::move(summary));
-  return fmt::format("{}.", fmt::join(parts, "; "));
+  const std::string summary = detector::make_state_finding(subscription).summary;
+  const std::vector<std::string> notes = subscription_notes(subscription, now);
+  return notes.empty() ? summary : fmt::format("{} Details: {}.", summary, fmt::join(notes, "; "));
 }
 
 std::string members_text(const results::Group& group) {

@@ -48,24 +48,24 @@ std::optional<std::string> discovery_error(const PollResult& result) {
 
 // Returns an error for the first tenant, namespace or topic of the filter that the scan has not found.
 std::optional<Error> unknown_place_error(const inventory::Filter& filter, const PollResult& result, bool has_topics) {
-  const auto unknown = [](const std::string& flag, const std::string& name) {
-    return Error{Errc::kConfig, flag + ": '" + name + "' was not found in this cluster"};
+  const auto unknown = [](const std::string& kind, const std::string& name) {
+    return Error{Errc::kConfig, kind + " '" + name + "' was not found in this cluster"};
   };
   const results::Evaluation& evaluation = *result.evaluation;
   for (const std::string& topic : filter.only_topics) {
     const bool is_found =
         !evaluation.partitions_of(topic).empty() || evaluation.find_topic(model::to_scalable_topic_name(topic));
-    if (!has_topics || !is_found) return unknown("--topic", topic);
+    if (!has_topics || !is_found) return unknown("topic", topic);
   }
   const auto has_namespace_in = [&namespaces = result.snapshot->namespaces](const std::string& parent) {
     const auto next = namespaces.lower_bound(parent + "/");
     return next != namespaces.end() && next->first.starts_with(parent + "/");
   };
   for (const std::string& ns : filter.only_namespaces) {
-    if (!result.snapshot->namespaces.contains(ns) && !has_namespace_in(ns)) return unknown("--namespace", ns);
+    if (!result.snapshot->namespaces.contains(ns) && !has_namespace_in(ns)) return unknown("namespace", ns);
   }
   for (const std::string& tenant : filter.only_tenants) {
-    if (!has_namespace_in(tenant)) return unknown("--tenant", tenant);
+    if (!has_namespace_in(tenant)) return unknown("tenant", tenant);
   }
   return std::nullopt;
 }

@@ -200,7 +200,8 @@ void print_bookies(const config::Cluster& cluster, const PollResult& result, int
 // Prints and counts a failure if the cluster has an outage, or too few writable bookies to create ledgers.
 void print_outage(const PollResult& result, int& failures) {
   const auto& evaluation = *result.evaluation;
-  const auto shortage = std::ranges::find(evaluation.findings, "writable_bookies_low", &model::Finding::rule);
+  const auto shortage =
+      std::ranges::find(evaluation.findings, model::RuleId::kWritableBookiesLow, &model::Finding::rule);
   const bool is_critical = shortage != evaluation.findings.end() && shortage->severity == model::Severity::kCritical;
   if (!is_critical && !evaluation.outage) return;
   ++failures;

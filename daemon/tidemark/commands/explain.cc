@@ -93,11 +93,7 @@ int run(const ExplainArguments& arguments) {
                       "'" + arguments.topic +
                           "' is not a persistent topic; use TENANT/NAMESPACE/TOPIC, or topic://... if it is scalable"});
   auto result = scan_once(*settings, inventory::Filter::covering(*place));
-  if (!result) {
-    // Strip a leading "--topic:" or "--namespace:" from the scan's error, because `explain` has no such options.
-    const auto text = result.error().text();
-    return fail(Error{result.error().code(), text.substr(text.starts_with("--") ? text.find(' ') + 1 : 0)});
-  }
+  if (!result) return fail(result.error());
   drop_bookie_problems(*result);
   for (const auto& line : result->problem_lines()) print_note(line);
   auto found = find_by_real_or_printed_name(*result->evaluation, topic, arguments.subscription);

@@ -27,7 +27,6 @@
 #include "daemon/shared/cli/single_scan.h"
 #include "daemon/shared/monitor/from_settings.h"
 #include "daemon/tidemark/commands/commands.h"
-#include "daemon/tidemark/commands/disk_target.h"
 #include "daemon/tidemark/commands/output_file.h"
 #include "daemon/tidemark/commands/plan_output.h"
 #include "daemon/tidemark/commands/recording_player.h"
@@ -153,7 +152,7 @@ Result<void> check_each_glob_matches(const model::Selection& selection, const Pl
 }
 
 // Formats a size for a column. The plan's summary says when the open ledgers are freed.
-std::string short_size_text(cleanup::FreedStorage freed) {
+std::string short_size_text(detector::FreedStorage freed) {
   const std::int64_t after_rollover_bytes = std::exchange(freed.after_rollover_bytes, 0);
   if (freed.bytes == 0 && after_rollover_bytes > 0) return format_bytes(after_rollover_bytes) + " later";
   return to_text(freed);
@@ -333,7 +332,6 @@ int run(const PlanArguments& command) {
     if (const auto added = add_source_and_run_lookups(*given, *input, *options); !added) return fail(added.error());
   }
   auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, *options);
-  add_disk_target({*input->snapshot, *input->evaluation, command.invocation}, plan);
   auto missed = incomplete_plan_notes(*input);
   if (options->has_unchecked_tenants) missed.emplace_back(cleanup::kUncheckedTenantsNote);
   plan.notes.insert(plan.notes.end(), missed.begin(), missed.end());
@@ -370,7 +368,7 @@ int run(const PlanArguments& command) {
     std::cerr << "To leave a needed subscription out of future plans, see docs/configuration.md#owners-and-silences.\n"
               << "\nNothing is approved yet. Next, decide on each group; nothing is removed until you confirm:\n"
               << "  tidemark-cleanup " << report::quote_for_shell(command.out) << " --apply"
-              << (plan.compaction.has_admin_api ? " --compact" : "") << connection_options(command.common) << "\n";
+              << (plan.reached_bookie_admin_api ? " --compact" : "") << connection_options(command.common) << "\n";
   }
   return status();
 }

@@ -38,8 +38,7 @@ void write_forecast(JsonWriter& json, const PollResult& poll, std::string_view b
     json.member("full_ms", disk->full_ms);
     json.member("severity", model::name_of(disk->severity));
     json.member("condition", or_null(detector::condition_text(evaluation, disk->assumption)));
-    json.member("summary",
-                detector::outlook_text(*poll.snapshot, evaluation, *disk) + detector::caveats_text(evaluation, *disk));
+    json.member("summary", detector::outlook_text(*poll.snapshot, evaluation, *disk));
   });
 }
 

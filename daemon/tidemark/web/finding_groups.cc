@@ -26,7 +26,7 @@ auto make_finding_group_key(const FindingGroup& group) {
   if (finding.topic) object.first = model::without_partition(*finding.topic);
   if (finding.cursor) object.second = *finding.cursor;
   if (!group.pattern.empty()) object = {finding.ns.value(), group.pattern};
-  return std::tuple(object, std::tie(finding.rule, finding.severity, finding.cause));
+  return std::tuple(object, finding.kind(), finding.severity, finding.cause);
 }
 
 // Merges single findings into one group, counting only the largest pinned size on each partition. `members` must be

@@ -9,7 +9,6 @@
 #include "daemon/tidemark/web/endpoints.h"
 #include "daemon/tidemark/web/finding_groups.h"
 #include "daemon/tidemark/web/json_values.h"
-#include "detector/rules/registry.h"
 #include "report/text/json.h"
 
 namespace tidemark::daemon::web {
@@ -28,7 +27,9 @@ struct FindingFilter {
   explicit FindingFilter(Query& query)
       : severity(read_enum(query, "severity", model::Severity::kCritical)),
         level(read_enum(query, "level", model::Level::kCluster)),
-        rule(query.text("rule")),
+        has_rule(!query.text("rule").empty()),
+        rule(model::parse_rule_name(query.text("rule"))),
+        state(model::parse_state_name(query.text("rule"))),
         ns(query.ns()),
         topic(query.topic()),
         subscription(query.text("subscription")),
@@ -36,7 +37,8 @@ struct FindingFilter {
 
   bool matches(const model::Finding& finding) const {
     return (!severity || finding.severity == severity) && (!level || finding.level == level) &&
-           (rule.empty() || finding.rule == rule) && (ns.empty() || finding.ns == ns) &&
+           (!has_rule || (finding.is_state() ? finding.state == state : finding.rule == rule)) &&
+           (ns.empty() || finding.ns == ns) &&
            (topic.empty() || finding.topic == topic ||
             (finding.topic && model::without_partition(*finding.topic) == topic)) &&
            (subscription.empty() || finding.cursor == subscription) && (cursor_states || !finding.is_state());
@@ -44,7 +46,10 @@ struct FindingFilter {
 
   std::optional<model::Severity> severity;
   std::optional<model::Level> level;
-  std::string rule;
+  // The parameter `rule` names a rule or a cursor state.
+  bool has_rule;
+  std::optional<model::RuleId> rule;
+  std::optional<model::State> state;
   std::string ns;
   std::string topic;
   std::string subscription;
@@ -66,7 +71,7 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query) {
   const auto limit = query.count("limit", kDefaultLimit, kMaxLimit);
   const auto offset = query.count("offset", 0, std::numeric_limits<std::int32_t>::max());
   if (const auto error = query.error()) return error_response(400, *error);
-  if (!filter.rule.empty() && !model::parse_state_name(filter.rule) && detector::find_rule(filter.rule) == nullptr)
+  if (filter.has_rule && !filter.rule && !filter.state)
     return error_response(404, "rule must be the name of a rule or cursor state; see docs/reference/rules.md");
   auto matches = finding_groups(*poll.evaluation, [&](const auto& finding) { return filter.matches(finding); });
   std::ranges::sort(matches, [](const FindingGroup& a, const FindingGroup& b) {

@@ -62,7 +62,7 @@ void write_finding_counts(JsonWriter& json, const results::Evaluation& evaluatio
   std::map<Severity, std::int64_t> by_severity{{Severity::kInfo, 0}, {Severity::kWarning, 0}, {Severity::kCritical, 0}};
   std::map<std::pair<Severity, std::string_view>, std::int64_t, std::greater<>> by_rule;
   for (const auto& group : finding_groups(evaluation, [](const auto&) { return true; }))
-    ++by_rule[{group.largest->severity, group.largest->rule}];
+    ++by_rule[{group.largest->severity, group.largest->rule_name()}];
   json.objects("findings_by_rule", by_rule, [&](const auto& entry) {
     json.member("rule", entry.first.second);
     json.member("severity", model::name_of(entry.first.first));
@@ -74,8 +74,8 @@ void write_finding_counts(JsonWriter& json, const results::Evaluation& evaluatio
   });
 }
 
-// Writes the predicted usage of the most urgent ledger disk after the operator takes a recommended action. Uses the
-// first action that is marked essential and has such a prediction, or writes null.
+// Writes the usage that the first essential action promises, and how the most urgent ledger disk then grows. Writes
+// null if no action promises one.
 void write_disk_usage_after_action(JsonWriter& json, const std::vector<advice::Action>& actions) {
   const auto step = std::ranges::find_if(actions, [](const advice::Action& action) {
     return action.is_essential && action.disk_after && !detector::is_index_disk(*action.disk_after);
@@ -86,7 +86,7 @@ void write_disk_usage_after_action(JsonWriter& json, const std::vector<advice::A
     json.member("step", static_cast<std::int64_t>(step - actions.begin() + 1));
     json.member("bookie", disk.bookie);
     json.member("directory", disk.dir);
-    json.member("usage_ratio", disk.usage);
+    json.member("usage_ratio", step->outcome->usage_after);
     json.member("ratio_per_day", disk.per_day);
     json.member("conditional", is_about_recent_backlogs(disk.assumption));
   });
@@ -96,10 +96,10 @@ void write_usage(JsonWriter& json, const advice::DiskUsage& usage) {
   json.object("usage", [&] {
     json.member("covers_disks", usage.covers_disks);
     json.objects("bars", main_usage_bars(usage), [&](const advice::UsageBar& bar) {
-      const advice::CategoryDescriptor category = descriptor_of(bar.category);
+      const model::CategoryDescriptor category = descriptor_of(bar.category);
       json.member("label", category.label);
       json.member("description", category.description);
-      json.member("needs_attention", needs_attention(bar.category));
+      json.member("needs_attention", category.needs_attention);
       json.member("ratio", static_cast<double>(bar.disk_bytes) / static_cast<double>(usage.total_disk_bytes));
     });
   });
@@ -107,7 +107,7 @@ void write_usage(JsonWriter& json, const advice::DiskUsage& usage) {
 
 void write_warnings(JsonWriter& json, const std::vector<advice::Warning>& warnings) {
   json.objects("warnings", warnings, [&](const advice::Warning& warning) {
-    json.member("rule", warning.largest->rule);
+    json.member("rule", warning.largest->rule_name());
     json.member("severity", model::name_of(warning.largest->severity));
     json.member("subject", warning.subject());
     json.member("summary", warning.largest->summary);

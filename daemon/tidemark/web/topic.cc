@@ -4,11 +4,11 @@
 #include <tuple>
 #include <vector>
 
-#include "cleanup/topic_trim.h"
 #include "daemon/tidemark/web/endpoints.h"
 #include "daemon/tidemark/web/json_values.h"
 #include "daemon/tidemark/web/ticked_subscriptions.h"
 #include "detector/cursor/cursor_context.h"
+#include "detector/storage/freed_storage.h"
 #include "model/policies.h"
 #include "pulsar/retention/pins.h"
 #include "pulsar/retention/view.h"
@@ -130,7 +130,7 @@ std::shared_ptr<const model::TopicView> find_inspected_view(const PollResult& po
 struct PartitionStorageSizes {
   std::string_view name;
   results::PinnedTotals pinned;
-  cleanup::FreedStorage freed;  // what removing the subscriptions in the `remove` parameter frees
+  detector::FreedStorage freed;  // what removing the subscriptions in the `remove` parameter frees
 };
 
 // Returns the storage sizes of each partition of `topic` (one entry if it is not partitioned), including the bytes
@@ -150,7 +150,7 @@ std::vector<PartitionStorageSizes> compute_partition_sizes(const PollResult& pol
     partitions.push_back({name, results::PinnedTotals::of_topic(found->cursors, subscriptions), {}});
     if (removed.empty()) continue;
     const std::shared_ptr<const model::TopicView> view = find_inspected_view(poll, name);
-    for (const auto& step : cleanup::freed_in_order(*poll.snapshot, view.get(), removed))
+    for (const auto& step : detector::freed_in_order(*poll.snapshot, view.get(), removed))
       partitions.back().freed += step;
   }
   return partitions;
@@ -158,13 +158,13 @@ std::vector<PartitionStorageSizes> compute_partition_sizes(const PollResult& pol
 
 void write_bytes_freed_by_selection(JsonWriter& json, const PartitionStorageSizes& shown,
                                     const std::vector<PartitionStorageSizes>& partitions, Cursors selected) {
-  cleanup::FreedStorage all;
+  detector::FreedStorage all;
   for (const auto& partition : partitions) all += partition.freed;
   json.object("selection", [&] {
     json.member("subscriptions", std::ssize(selected));
     json.member("removable", std::ranges::count_if(selected, results::could_be_removed));
-    json.object("partition", [&] { cleanup::write_members(json, shown.freed); });
-    json.object("all_partitions", [&] { cleanup::write_members(json, all); });
+    json.object("partition", [&] { write_members(json, shown.freed); });
+    json.object("all_partitions", [&] { write_members(json, all); });
   });
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Divides the used disk space by cause and object. The bars, the next steps and the web UI's overview all read this
+// Adds up the detector's bytes by cause and object. The bars, the next steps and the web UI's overview all read this
 // list. The functions are thread-safe, and their results point into the Evaluation.
 
 #include <cstdint>

@@ -8,12 +8,21 @@
 #include <string>
 #include <string_view>
 
-#include "advice/usage/cause.h"
 #include "advice/usage/disk_space.h"
+#include "model/cause.h"
 #include "model/policies.h"
 #include "model/results/groups.h"
 
 namespace tidemark::advice {
+
+using model::Category;
+using model::Cause;
+using model::Loss;
+
+// True for the data that one compaction of the bookies may free.
+inline bool needs_compaction(Cause cause) {
+  return cause == Cause::kDeleted || cause == Cause::kUncollected || cause == Cause::kMaybeDeleted;
+}
 
 // Cursors that are in the same namespace, have the same name or name pattern, and have a backlog for the same reason.
 struct Cursors {
@@ -24,7 +33,9 @@ struct Cursors {
   // Whether the members differ in their subscription name, and in their topic.
   bool has_several_names = false;
   bool has_several_topics = false;
-  bool is_listed = true;             // false if the members belong to other owners than those of Situation::listed()
+  bool is_listed = true;  // false if the members belong to other owners than those of Situation::listed()
+  // Set if the members cannot be read now, so that their cause is only the last known one.
+  std::optional<Cause> unread;
   bool may_be_reconnecting = false;  // a plan would skip a member, because it may have been used in the last hour
   model::Severity severity = model::Severity::kInfo;
   const model::Finding* quota = nullptr;  // a quota that a member has reached; preferably one that blocks producers
@@ -46,6 +57,12 @@ struct Usage {
   // Returns the disk bytes two weeks ahead, so that a ranking considers both size and growth.
   double disk_bytes_in_two_weeks() const { return static_cast<double>(size.disk_bytes) + 14 * disk_bytes_per_day; }
   bool is_sum_of_small_topics() const { return topic.empty() && size.topic_bytes > 0; }
+  // Returns the cause that the row's step addresses.
+  Cause problem() const {
+    if (cursors && cursors->unread) return *cursors->unread;
+    if (cause == Cause::kKeptIdle) return Cause::kKept;
+    return cause == Cause::kReconnecting ? Cause::kIdle : cause;
+  }
 
   Cause cause = Cause::kOtherFiles;
   // What holds the space, for display. For example, "'audit' on shop/orders/created", a namespace, or "the bookies".

@@ -314,9 +314,9 @@ class TopicCleanup {
       outcomes[order.size()] = &outcome;
       order.push_back(removal->subscription);
     }
-    const auto freed = freed_in_order(snapshot, &view, order);
+    const auto freed = detector::freed_in_order(snapshot, &view, order);
     std::set<std::string_view> removed;
-    FreedStorage by_removed;
+    detector::FreedStorage by_removed;
     for (const auto& [index, outcome] : outcomes) {
       outcome->frees += freed[index];
       if (outcome->kind != Outcome::kRemoved) continue;

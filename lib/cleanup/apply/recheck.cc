@@ -260,7 +260,7 @@ bool deletes_offloaded_data(const model::Snapshot& snapshot, const model::TopicV
     if (other.name != subscription && removed.contains(other.name)) order.push_back(other.name);
   }
   order.push_back(subscription);
-  return freed_in_order(snapshot, &topic, order).back().offloaded_bytes > 0;
+  return detector::freed_in_order(snapshot, &topic, order).back().offloaded_bytes > 0;
 }
 
 // The cautions that apply to a removal now, each with its warning.

@@ -118,9 +118,12 @@ bool BookieCompactor::was_full_since_start() const {
   return std::ranges::count(start_times, latest_.started_ms()) > 0;
 }
 
+detector::EarlierBookieMeasurements BookieCompactor::earlier_measurements() const {
+  return {was_full_since_start(), audit_record_.other_bytes, expected_usage_, written_bytes_per_second_};
+}
+
 detector::CompactionCheck BookieCompactor::check_latest_view() const {
-  return detector::check_compaction(
-      latest_.view, {was_full_since_start(), audit_record_.other_bytes, expected_usage_, written_bytes_per_second_});
+  return detector::check_compaction(latest_.view, earlier_measurements());
 }
 
 detector::CompactionCheck BookieCompactor::safety_check() const {
@@ -270,7 +273,7 @@ Result<void> BookieCompactor::wait_for_forced_gc(CollectionKind pass, WaitUntil 
       pass == CollectionKind::kMajor && !std::ranges::equal(before.collectors, latest_.collectors, has_compacted);
 
   // Wait for the bookie's next disk check, which updates its usage metrics and its read-only state.
-  const auto disk_check = std::min(detector::disk_check_interval_or_default(before.view), kMaxDiskCheckWait);
+  const auto disk_check = std::min(detector::disk_check_interval(before.view), kMaxDiskCheckWait);
   if (auto paused = context_->pause(disk_check + disk_check / 10); !paused) return paused;
   reading_before_forced_run_.reset();
   if (auto done = read(); !done) return done;

@@ -53,6 +53,8 @@ class BookieCompactor {
   // Predicts the disk usage after removing subscriptions frees `bytes` on this bookie. safety_check() uses the
   // prediction.
   void predict_usage_after_removal(std::int64_t bytes);
+  // Returns what the safety check uses besides latest().
+  detector::EarlierBookieMeasurements earlier_measurements() const;
   // Makes safety_check() use only what the bookie reports.
   void discard_predicted_usage() { expected_usage_.reset(); }
 

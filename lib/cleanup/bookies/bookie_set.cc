@@ -6,6 +6,7 @@
 #include <functional>
 
 #include "detector/bookie/outage.h"
+#include "detector/constants.h"
 #include "poller/inventory/topology.h"
 #include "pulsar/cluster_responses.h"
 
@@ -207,6 +208,19 @@ void BookieSet::predict_usage_after_removal(const detector::ClusterSize& cluster
     const std::int64_t bytes = freed.at(bookie.latest().view.name);
     bookie.predict_usage_after_removal(bytes);
   }
+}
+
+detector::RemovalOutcome BookieSet::predict_removal(const detector::ClusterSize& cluster,
+                                                    const detector::FreedStorage& freed) const {
+  std::vector<model::BookieView> bookies;
+  detector::EarlierByBookie earlier;
+  for (const BookieCompactor& bookie : bookies_) {
+    model::BookieView& view = bookies.emplace_back(bookie.latest().view);
+    if (has_left(bookie)) view.status = detector::kUnregistered;
+    view.has_settings = view.has_settings && bookie.latest().error.empty();
+    earlier[view.name] = bookie.earlier_measurements();
+  }
+  return detector::predict_removal({bookies, cluster, std::move(earlier)}, freed);
 }
 
 // clusters[].bookies.urls can be out of date, and a removal also affects the bookies that it omits.

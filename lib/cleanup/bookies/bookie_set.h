@@ -10,7 +10,7 @@
 #include "cleanup/apply/audit_log.h"
 #include "cleanup/bookies/bookie_compactor.h"
 #include "config/settings.h"
-#include "detector/bookie/disks.h"
+#include "detector/compaction/removal_outcome.h"
 #include "model/snapshot.h"
 
 namespace tidemark::cleanup {
@@ -59,6 +59,10 @@ class BookieSet {
   // Tells each bookie's safety check its share of the `freed_bytes` that removing the subscriptions will free.
   // `freed_bytes` includes all replicas. compact() discards the prediction.
   void predict_usage_after_removal(const detector::ClusterSize& cluster, std::int64_t freed_bytes);
+
+  // Returns the outcome of freeing this data, by the latest readings.
+  detector::RemovalOutcome predict_removal(const detector::ClusterSize& cluster,
+                                           const detector::FreedStorage& freed) const;
 
   // Names the bookies that the configuration, the brokers or the audit logs know, but that are no longer in the
   // cluster. The others may hold the only copy of their data. Call read_for_guards() first.

@@ -1,5 +1,7 @@
 #include "detector/bookie/disks.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <ranges>
@@ -80,11 +82,6 @@ std::vector<std::pair<std::string_view, double>> all_directories(const model::Bo
   return dirs;
 }
 
-double disk_usage_limit(const model::BookieView& bookie) {
-  constexpr double kDefaultLimit = 0.95;  // default of BookKeeper's diskUsageThreshold
-  return bookie.usage_threshold.value_or(kDefaultLimit);
-}
-
 std::optional<double> highest_usage(const std::map<std::string, double>& dirs) {
   std::optional<double> max;
   for (const auto& [dir, ratio] : dirs) max = std::max(max.value_or(0), ratio);
@@ -143,15 +140,14 @@ std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> 
     const auto dirs = static_cast<double>(bookie.dir_usage_ratio.size());
     for (const auto& [dir, usage] : all_directories(bookie)) {
       auto& disk = disks.emplace_back(results::Disk{bookie.name, std::string(dir), usage, disk_usage_limit(bookie)});
+      disk.is_limit_assumed = is_limit_assumed(bookie);
       if (may_fill_unseen) disk.usage_age = Duration{now - *bookie.read_ms};
       if (is_index_disk(disk)) continue;
-      disk.compaction_threshold = bookie.compaction.assumed_major_threshold();
       const bool is_reported = bookie.capacity_bytes > 0;
       disk.size_bytes = is_reported ? static_cast<double>(*bookie.capacity_bytes) / dirs
                                     : min_ledger_disk_bytes(bookie, old_share * topic_bytes);
       if (disk.size_bytes == 0) continue;
       disk.size_estimated = !is_reported;
-      if (bookie.live_bytes > 0) disk.live_usage = std::min(usage, bookie_live_bytes(bookie) / dirs / disk.size_bytes);
       disk.usage_per_new_byte = new_share / dirs / disk.size_bytes;
       disk.usage_per_old_byte = old_share / dirs / disk.size_bytes;
     }
@@ -162,6 +158,10 @@ std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> 
 std::optional<double> usage_after_freeing(const results::Disk& disk, double freed) {
   if (disk.usage_per_old_byte <= 0) return std::nullopt;
   return std::max(0.0, disk.usage - freed * disk.usage_per_old_byte);
+}
+
+std::string limit_text(double limit, bool is_assumed) {
+  return fmt::format("{:.0f}%{}", kPercent * limit, is_assumed ? " (assumed)" : "");
 }
 
 }  // namespace tidemark::detector

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "detector/bookie/settings.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
 
@@ -25,8 +26,6 @@ std::string disk_series_name(std::string_view bookie, std::string_view dir);
 
 // Returns the name and usage of each ledger directory, followed by the index directories. The names refer to `bookie`.
 std::vector<std::pair<std::string_view, double>> all_directories(const model::BookieView& bookie);
-// Returns the usage above which a directory counts as full, or BookKeeper's default if it is not reported.
-double disk_usage_limit(const model::BookieView& bookie);
 // Returns the usage of the fullest of a bookie's ledger or index directories, or nullopt if none is known.
 std::optional<double> highest_usage(const std::map<std::string, double>& dirs);
 // Returns the mean usage of the bookie's ledger directories, or nullopt if it is unknown or the bookie is unreachable.
@@ -73,10 +72,7 @@ std::vector<results::Disk> list_bookie_disks(std::span<const model::BookieView> 
 // compacted. Returns nullopt if the disk size is unknown.
 std::optional<double> usage_after_freeing(const results::Disk& disk, double freed);
 
-// A bookie compacts only the entry logs whose share of live data is below its threshold. Topics share entry logs, so
-// a removal that leaves a higher share on the whole disk may free nothing. Returns the usage at that threshold.
-inline double highest_compactable_usage(const results::Disk& disk) {
-  return disk.usage - disk.live_usage.value_or(disk.usage) * (1 - disk.compaction_threshold);
-}
+// Formats a usage limit as "95%", or as "95% (assumed)" if the bookie's settings could not be read.
+std::string limit_text(double limit, bool is_assumed);
 
 }  // namespace tidemark::detector

@@ -18,7 +18,6 @@ namespace {
 
 using results::DeletedBytes;
 
-constexpr double kDefaultSuspendCompactionUsage = 0.90;  // default of BookKeeper's diskUsageWarnThreshold
 constexpr Duration kTwoGcRuns{30LL * 60000};  // Pulsar runs bookie garbage collection every 15 minutes by default
 constexpr Duration kMinorCompactionWait{90LL * 60000};  // default minor compaction interval plus garbage collection
 // Maximum time to wait for bookie garbage collection before reporting unreclaimed space.
@@ -182,16 +181,6 @@ bool is_nearly_full(const model::BookieView& bookie) {
          highest_usage(bookie.dir_usage_ratio).value_or(0) >= suspension_usage_ratio(bookie);
 }
 
-double suspension_usage_ratio(const model::BookieView& bookie) {
-  return std::min(bookie.compaction.suspension_usage_ratio.value_or(kDefaultSuspendCompactionUsage),
-                  disk_usage_limit(bookie));
-}
-
-std::int64_t entry_log_size_limit(const model::BookieView& bookie) {
-  constexpr std::int64_t kDefaultLogBytes = 1LL << 30;
-  return bookie.compaction.max_log_bytes.value_or(kDefaultLogBytes);
-}
-
 void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& store) {
   for (const auto& bookie : snapshot.bookies) {
     if (!bookie.reachable || !bookie.logs.reclaimed_bytes) continue;
@@ -258,11 +247,12 @@ std::string force_compaction_command(const model::Snapshot& snapshot) {
   return snapshot.compact_command.value_or("tidemark-cleanup --url BROKER_URL --apply --compact");
 }
 
-std::string resume_compaction_command(const model::Snapshot& snapshot, std::string_view bookie) {
-  auto url = fmt::format("http://{}/api/v1/bookie/gc/resume_compaction", bookie);
-  // The bookie name is untrusted, and must not be able to close the shell quotes.
-  std::erase(url, '\'');
-  return snapshot.curl_command + R"( --fail -X PUT -d '{"resumeMajor":true,"resumeMinor":true}' ')" + url + "'";
+std::string resume_compaction_curl(const model::Snapshot& snapshot) {
+  return snapshot.curl_command + R"( --fail -X PUT -d '{"resumeMajor":true,"resumeMinor":true}')";
+}
+
+std::string resume_compaction_url(std::string_view bookie) {
+  return fmt::format("http://{}/api/v1/bookie/gc/resume_compaction", bookie);
 }
 
 }  // namespace tidemark::detector

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "detector/bookie/settings.h"
 #include "history/series/time_series_store.h"
 #include "model/results/evaluation.h"
 #include "model/results/measured_disks.h"
@@ -46,11 +47,6 @@ std::optional<bool> known_suspension(const model::BookieView& bookie, std::optio
 std::optional<bool> is_compaction_suspended(const model::BookieView& bookie);
 // True if the bookie is read-only, or a ledger disk has reached suspension_usage_ratio().
 bool is_nearly_full(const model::BookieView& bookie);
-// Returns the disk usage above which the bookie suspends major compaction, or forces it with isForceGCAllowWhenNoSpace.
-double suspension_usage_ratio(const model::BookieView& bookie);
-// Returns the size at which the bookie closes an entry log, or BookKeeper's default if it is not reported.
-std::int64_t entry_log_size_limit(const model::BookieView& bookie);
-
 // Updates the garbage estimate of every reachable bookie.
 void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& store);
 
@@ -58,8 +54,9 @@ void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& 
 // BookKeeper 4.17.2, a compaction that ran out of space damaged an entry log.
 std::string force_compaction_command(const model::Snapshot& snapshot);
 
-// Returns the shell command that resumes compaction on `bookie` ("host:port"). If its disk is still nearly full, the
-// bookie will suspend compaction again.
-std::string resume_compaction_command(const model::Snapshot& snapshot, std::string_view bookie);
+// Return the shell command that resumes compaction on `bookie` ("host:port"), and the unquoted URL that must follow it.
+// If its disk is still nearly full, the bookie will suspend compaction again.
+std::string resume_compaction_curl(const model::Snapshot& snapshot);
+std::string resume_compaction_url(std::string_view bookie);
 
 }  // namespace tidemark::detector

@@ -10,48 +10,21 @@
 namespace tidemark::detector {
 namespace {
 
+bool is_silent(const model::BookieView& bookie) {
+  return bookie.state() == model::BookieState::kNotResponding && !bookie.is_listed_as_writable;
+}
+
 // Returns since when so many bookies have been silent that writes would fail if they were down. Returns nullopt if that
 // is not the case, or the time is unknown. `capacity` counts every silent bookie as down.
 OptionalTime silent_shortage_since_ms(const model::Snapshot& snapshot, const WriteCapacity& capacity) {
   std::vector<OptionalTime> newest_first;
   for (const auto& bookie : snapshot.bookies) {
-    if (bookie.state() == model::BookieState::kNotResponding) newest_first.push_back(bookie.down_since_ms);
+    if (is_silent(bookie)) newest_first.push_back(bookie.down_since_ms);
   }
   std::ranges::sort(newest_first, is_newer);
   const std::int64_t missing = -capacity.spare_count().value_or(0);
   if (missing <= 0 || missing > std::ssize(newest_first)) return std::nullopt;
   return newest_first[static_cast<std::size_t>(missing - 1)];
-}
-
-bool is_too_early_to_see_writes(const model::Snapshot& snapshot, TimeMs since_ms) {
-  // Broker stats are up to one period old. Growth shows in the poll after that, or in the next one.
-  const std::chrono::seconds stats_period{snapshot.defaults.stats_period_seconds.value_or(60)};
-  const Duration time_to_see_writes = stats_period + 2 * snapshot.interval;
-  return !snapshot.is_scan && Duration{snapshot.at_ms - since_ms} < time_to_see_writes;
-}
-
-// Returns how many of the silent bookies that writes need may only have a blocked metrics port. `capacity` counts every
-// silent bookie as down.
-std::int64_t count_possibly_blocked(const model::Snapshot& snapshot, const WriteCapacity& capacity) {
-  const OptionalTime since_ms = silent_shortage_since_ms(snapshot, capacity);
-  if (!since_ms) return 0;
-  if (is_too_early_to_see_writes(snapshot, *since_ms)) return capacity.not_responding;
-
-  bool has_stored_since = false;
-  for (const auto& [ensemble, writes] : snapshot.writes_by_ensemble) {
-    const bool needs_silent_bookies = ensemble > capacity.writable();
-    if (!needs_silent_bookies) continue;
-    const bool is_failing = is_newer(writes.failed_after_ms, writes.stored_after_ms);
-    if (is_failing) return 0;
-    if (is_at_or_before(since_ms, writes.stored_after_ms)) has_stored_since = true;
-  }
-  if (has_stored_since) return capacity.not_responding;
-  if (snapshot.is_scan) return 0;  // One poll cannot show that writes fail.
-
-  // No producer has tried to write. A firewall usually drops packets, whereas a stopped bookie causes an error at once.
-  return std::ranges::count_if(snapshot.bookies, [](const model::BookieView& bookie) {
-    return bookie.state() == model::BookieState::kNotResponding && bookie.times_out;
-  });
 }
 
 }  // namespace
@@ -63,7 +36,7 @@ WriteCapacity::WriteCapacity(const model::Snapshot& snapshot)
   const auto count = [&](auto state) { return std::ranges::count(snapshot.bookies, state, &model::BookieView::state); };
   read_only = count(model::BookieState::kReadOnly);
   unregistered = count(model::BookieState::kUnregistered);
-  not_responding = count(model::BookieState::kNotResponding);
+  not_responding = std::ranges::count_if(snapshot.bookies, is_silent);
   for (const auto& [name, ns] : snapshot.namespaces) {
     if (ns.ensemble <= all) {
       ensemble = std::max(ensemble, ns.ensemble);
@@ -71,8 +44,20 @@ WriteCapacity::WriteCapacity(const model::Snapshot& snapshot)
       too_large = name;
     }
   }
-  const std::int64_t possibly_blocked = count_possibly_blocked(snapshot, *this);
-  not_responding -= possibly_blocked;
+
+  const OptionalTime since_ms = silent_shortage_since_ms(snapshot, *this);
+  if (!since_ms) return;
+  bool has_stored_since = false;
+  for (const auto& [size, writes] : snapshot.writes_by_ensemble) {
+    const bool needs_silent_bookies = size > writable();
+    if (!needs_silent_bookies) continue;
+    if (is_newer(writes.failed_after_ms, writes.stored_after_ms)) do_writes_fail = true;
+    if (is_at_or_before(since_ms, writes.stored_after_ms)) has_stored_since = true;
+  }
+  // Broker stats are up to one period old. Growth shows in the poll after that, or in the next one.
+  const std::chrono::seconds stats_period{snapshot.defaults.stats_period_seconds.value_or(60)};
+  const bool is_too_early = Duration{snapshot.at_ms - *since_ms} < stats_period + 2 * snapshot.interval;
+  if ((is_too_early && !snapshot.is_scan) || (has_stored_since && !do_writes_fail)) not_responding = 0;
 }
 
 std::optional<std::int64_t> WriteCapacity::spare_count() const {

@@ -10,9 +10,9 @@
 
 namespace tidemark::detector {
 
-// Counts the writable and unavailable bookies, to tell whether enough remain to create a ledger. A
-// firewall can block the bookies' metrics port while they accept writes. So silent bookies that writes need count as
-// unavailable only if the topics fail to store messages. Without any writes, those that do not time out count too.
+// Counts the writable and unavailable bookies, to tell whether enough remain to create a ledger. A firewall can block
+// the bookies' metrics port while they accept writes. So a silent bookie counts as writable if another bookie lists it
+// so, or if topics that need it store messages.
 struct WriteCapacity {
   explicit WriteCapacity(const model::Snapshot& snapshot);
 
@@ -24,13 +24,16 @@ struct WriteCapacity {
   bool has_too_few_writable() const { return spare_count().value_or(0) < 0; }
   // True if more bookies would be spare, and enough would be writable, if those that do not respond were writable.
   bool is_unconfirmed() const { return not_responding > 0 && spare_count().value_or(0) + not_responding >= 0; }
+  // True if writes are known to fail, and not only to need bookies whose metrics port does not respond.
+  bool is_shortage_proven() const { return has_too_few_writable() && (!is_unconfirmed() || do_writes_fail); }
   // Describes the shortage in whole sentences. Requires has_too_few_writable().
   std::string shortage_text() const;
 
   std::int64_t all = 0;
   std::int64_t read_only = 0;
   std::int64_t unregistered = 0;
-  std::int64_t not_responding = 0;       // omits bookies that may only have a blocked metrics port
+  std::int64_t not_responding = 0;       // omits the silent bookies that count as writable
+  bool do_writes_fail = false;           // topics that need those bookies receive messages, and store none
   bool has_all_bookies = false;          // every bookie that the brokers list is counted in `all`
   std::optional<std::int64_t> ensemble;  // bookies per new ledger: the largest usable or default ensemble size
   std::string too_large;                 // a namespace whose ensemble size exceeds the number of bookies

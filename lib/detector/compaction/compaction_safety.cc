@@ -7,6 +7,7 @@
 #include <chrono>
 #include <map>
 
+#include "base/lookup.h"
 #include "base/rounded.h"
 #include "base/units.h"
 #include "detector/bookie/garbage.h"
@@ -16,7 +17,6 @@
 namespace tidemark::detector {
 namespace {
 
-constexpr Duration kDefaultDiskCheckInterval = std::chrono::seconds{10};
 // A disk has ample room for a compaction if this many entry logs fit in its free space, and its usage is below
 // diskUsageWarnThreshold. Below that threshold, the bookie runs its scheduled compactions anyway.
 constexpr double kAmpleFreeEntryLogs = 3;
@@ -43,13 +43,13 @@ double rocksdb_preallocated_bytes(const model::BookieView& bookie) {
 struct DiskLimits {
   explicit DiskLimits(const model::BookieView& bookie)
       : read_only_above(disk_usage_limit(bookie)),
-        writable_below(bookie.when_full.low_water_mark.value_or(read_only_above)),
+        writable_below(low_water_mark(bookie)),
         warn_above(suspension_usage_ratio(bookie)),
-        max_live_share(bookie.compaction.major_threshold.value_or(0.8)),
+        max_live_share(compaction_threshold(bookie)),
         entry_log_limit_bytes(static_cast<double>(entry_log_size_limit(bookie))),
         write_cache_bytes(write_cache_of_directory(bookie)),
         index_allocation_bytes(rocksdb_preallocated_bytes(bookie)),
-        disk_check_period(std::max(kDefaultDiskCheckInterval, disk_check_interval_or_default(bookie))) {}
+        disk_check_period(std::max(kDefaultDiskCheckInterval, disk_check_interval(bookie))) {}
 
   // Returns the extra space that a compaction needs: it copies an entry log's live data before it deletes that log.
   double compaction_copy_bytes() const { return max_live_share * entry_log_limit_bytes; }
@@ -150,7 +150,7 @@ class CompactionSafetyRules {
   // send timeout. They send them all once it is writable, and keep writing until its next disk check.
   std::optional<double> max_write_rate() const {
     constexpr Duration kSendTimeout = std::chrono::seconds{30};  // the default of Pulsar's clients
-    const std::chrono::duration<double> burst = kSendTimeout + disk_check_interval_or_default(bookie_);
+    const std::chrono::duration<double> burst = kSendTimeout + disk_check_interval(bookie_);
     std::optional<double> lowest;
     for (const auto& directory : directories_) {
       if (has_ample_room(directory, directory.min_bytes)) continue;
@@ -314,7 +314,7 @@ CompactionCheck check_compaction(const model::BookieView& bookie, const EarlierB
   auto check = CompactionSafetyRules(bookie, history, directories).check();
   const auto& compaction = bookie.compaction;
   const bool is_suspended = compaction.major_suspended == true && compaction.minor_suspended == true;
-  check.compacts_automatically = compaction.forced_when_full == true && !is_suspended &&
+  check.compacts_automatically = compacts_when_full(bookie) && !is_suspended &&
                                  highest_usage(bookie.dir_usage_ratio) > suspension_usage_ratio(bookie);
   return check;
 }
@@ -343,17 +343,13 @@ std::optional<double> usage_after_compaction(const model::BookieView& bookie, st
 }
 
 bool can_raise_compaction_threshold(model::BookieView bookie) {
-  bookie.compaction.major_threshold = kAdvisedCompactionThreshold;
+  bookie.compaction.major_threshold = kDefaultCompactionThreshold;
   return check_compaction(bookie).is_safe();
 }
 
 bool has_low_water_mark(const model::BookieView& bookie) {
   const DiskLimits limits(bookie);
   return limits.writable_below < limits.read_only_above;
-}
-
-Duration disk_check_interval_or_default(const model::BookieView& bookie) {
-  return bookie.compaction.disk_check_interval.value_or(kDefaultDiskCheckInterval);
 }
 
 std::string read_only_advice(const model::BookieView& bookie) {
@@ -386,12 +382,14 @@ std::vector<std::string> merge_bookie_notes(std::span<const BookieNote> notes) {
   return lines;
 }
 
-ClusterCompactionCheck::ClusterCompactionCheck(std::span<const model::BookieView> bookies, const FreedByBookie& freed) {
+ClusterCompactionCheck::ClusterCompactionCheck(std::span<const model::BookieView> bookies, const FreedByBookie& freed,
+                                               const EarlierByBookie& earlier) {
   std::vector<BookieNote> notes;
   for (const auto& bookie : bookies) {
     const std::int64_t freed_bytes = freed.contains(bookie.name) ? freed.at(bookie.name) : 0;
-    const std::optional<double> expected_usage = usage_after_compaction(bookie, freed_bytes);
-    CompactionCheck check = check_compaction(bookie, {.expected_usage = expected_usage});
+    EarlierBookieMeasurements history = value_or_default(earlier, bookie.name);
+    history.expected_usage = usage_after_compaction(bookie, freed_bytes, history.other_bytes);
+    CompactionCheck check = check_compaction(bookie, history);
     has_admin_api = has_admin_api || bookie.has_admin_api();
     has_safe_bookie = has_safe_bookie || check.is_safe();
     notes.push_back({bookie.name, std::move(check.advice)});

@@ -39,6 +39,8 @@ struct EarlierBookieMeasurements {
   double written_bytes_per_second = 0;
 };
 
+using EarlierByBookie = std::map<std::string, EarlierBookieMeasurements, std::less<>>;
+
 struct CompactionCheck {
   CompactionVerdict verdict = CompactionVerdict::kSafe;
   // Why the bookie must not be compacted, and what the operator can do. Empty if a compaction is safe.
@@ -76,18 +78,12 @@ std::optional<std::int64_t> bytes_outside_entry_logs(const model::BookieView& bo
 std::optional<double> usage_after_compaction(const model::BookieView& bookie, std::int64_t freed_bytes,
                                              std::optional<std::int64_t> other_bytes = {});
 
-// BookKeeper's own default for that threshold. Tidemark suggests it if a compaction skips much deleted data.
-inline constexpr double kAdvisedCompactionThreshold = 0.8;
-
-// True if the bookie could be compacted safely with kAdvisedCompactionThreshold, which rewrites more data.
+// True if the bookie could be compacted safely with kDefaultCompactionThreshold, which rewrites more data.
 bool can_raise_compaction_threshold(model::BookieView bookie);
 
 // True if diskUsageLwmThreshold is below the read-only limit. A read-only bookie then stays read-only until its usage
 // falls below that lower threshold.
 bool has_low_water_mark(const model::BookieView& bookie);
-
-// Returns how often the bookie compares its disk usage with its limit.
-Duration disk_check_interval_or_default(const model::BookieView& bookie);
 
 // Returns advice for the operator on a bookie that is still read-only after a compaction.
 std::string read_only_advice(const model::BookieView& bookie);
@@ -105,7 +101,8 @@ std::vector<std::string> merge_bookie_notes(std::span<const BookieNote> notes);
 struct ClusterCompactionCheck {
   ClusterCompactionCheck() = default;
   // `freed` is the data that will be deleted first. A bookie that it does not name loses nothing.
-  explicit ClusterCompactionCheck(std::span<const model::BookieView> bookies, const FreedByBookie& freed = {});
+  explicit ClusterCompactionCheck(std::span<const model::BookieView> bookies, const FreedByBookie& freed = {},
+                                  const EarlierByBookie& earlier = {});
 
   bool has_admin_api = false;  // true if any bookie's admin API responded, which `--compact` needs
   bool has_safe_bookie = false;

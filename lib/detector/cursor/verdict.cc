@@ -238,7 +238,7 @@ void fill_stalled_verdict(const CursorContext& c, model::CursorVerdict& verdict)
                        states::dispatch_stopped_ms(c, c.history.dispatch.unchanged_since_ms));
   if (!states::waits_for_transaction(c, c.thresholds.stuck_after)) return describe_down_bookies(c, verdict);
   verdict.symptom = Symptom::kOpenTransaction;
-  details.emplace_back("cause", std::string_view("open_transaction"));
+  details.emplace_back("cause", name_of(model::FindingCause::kOpenTransaction));
   details.emplace_back("open_transactions", c.topic.open_transactions);
 }
 
@@ -395,7 +395,7 @@ void apply_protection(model::Finding& finding, model::Protection protection) {
 
 model::Finding make_state_finding(const model::CursorVerdict& verdict) {
   model::Finding finding;
-  finding.rule = model::name_of(last_known_state(verdict));
+  finding.state = last_known_state(verdict);
   finding.level = model::Level::kCursor;
   finding.severity = verdict.severity;
   finding.topic = verdict.topic;

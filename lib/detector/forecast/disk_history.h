@@ -46,7 +46,7 @@ CombinedDisk combine_ledger_disks(std::span<const results::DiskForecast> disks, 
 
 // In a shorter history, the deleted data that builds up between two daily compactions would look like growth.
 inline bool has_trend_history(const UsageSeries& usage, const Thresholds& thresholds) {
-  return time_covered_by(usage) >= thresholds.disk_min_history * 2 / 3;
+  return time_covered_by(usage) >= std::max(2 * thresholds.day(), thresholds.disk_min_history * 2 / 3);
 }
 
 // Returns the lowest usage ratio that the disk had in the last two days, but not after `until_ms`. Unlike in

@@ -33,6 +33,8 @@ class TrendEstimator {
   // Appends the estimates for one of the disks, and returns its results::DiskForecast::trend_per_day.
   std::optional<double> add_estimates(const results::DiskForecast& disk,
                                       std::vector<results::Estimate>& estimates) const;
+  // Returns results::DiskForecast::last_day_rise.
+  std::optional<double> last_day_rise(const results::DiskForecast& disk) const;
 
  private:
   double trend_of_days(const results::Disk& disk, const UsageSeries& usage, int days) const;
@@ -41,8 +43,8 @@ class TrendEstimator {
   std::span<const results::DiskForecast> disks_;
   const history::TimeSeriesStore& store_;
   const Thresholds& thresholds_;
-  Duration day_ = thresholds_.disk_min_history / 3;
-  Duration week_ = thresholds_.disk_window / 2;
+  Duration day_ = thresholds_.day();
+  Duration week_ = thresholds_.week();
   UsageSeries limited_bytes_ = limited_bytes_history(store_);
   CombinedDisk all_ = combine_ledger_disks(disks_, store_);
   double all_two_days_ = trend_of_days(all_.disk, all_.usage, 2);

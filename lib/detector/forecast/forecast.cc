@@ -1,25 +1,22 @@
 #include "detector/forecast/forecast.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cmath>
 #include <tuple>
 
 #include "base/lookup.h"
-#include "base/rounded.h"
-#include "base/units.h"
 #include "detector/bookie/disks.h"
 #include "detector/constants.h"
+#include "detector/forecast/compaction_stop.h"
 #include "detector/forecast/constants.h"
 #include "detector/forecast/decision.h"
 #include "detector/forecast/estimates.h"
 #include "detector/forecast/growth.h"
 #include "detector/forecast/hold.h"
+#include "detector/forecast/outlook.h"
 #include "detector/forecast/peaks.h"
 #include "detector/forecast/projected_size.h"
 #include "detector/forecast/rates.h"
-#include "detector/forecast/topic_projection.h"
 
 namespace tidemark::detector {
 namespace {
@@ -29,15 +26,6 @@ using results::Assumption;
 using results::DiskForecast;
 using results::Estimate;
 using results::Scenario;
-
-TimeMs days_after(TimeMs now, double days) { return now + rounded(days * kDayMs); }
-
-// Returns the mean growth of all topics in the next kOutlookDays.
-double outlook_bytes_per_day(const results::Growth& growth) {
-  const std::span<const double> days = forecast_days();
-  const auto step = static_cast<std::size_t>(std::ranges::lower_bound(days, kOutlookDays) - days.begin());
-  return growth.gained_in(Scenario::kYoungBacklogsGrow)[step] / days[step];
-}
 
 // Drops the estimates beyond their horizon, and counts the others from now instead of from the last reading. That
 // keeps a date from receding while the bookie is unreachable. The limit lets every warning reach its date, but keeps a
@@ -54,50 +42,6 @@ void set_estimates(DiskForecast& disk, std::vector<Estimate> estimates) {
   }
   std::ranges::stable_sort(estimates, {}, &Estimate::days_left);
   disk.estimates = std::move(estimates);
-}
-
-// Returns the most urgent estimate, or a projection with nearly the same date, because that names the date's causes.
-// A nightly job nearly always returns, so its absence is assumed only for a page, or if there is no other date.
-const Estimate& estimate_to_show(const std::vector<Estimate>& estimates) {
-  constexpr double kMinDoubtfulLead = 1.5;  // a ticket shows a doubtful estimate only if it is this much more urgent
-  constexpr double kSameDateTolerance = 0.05;
-  const auto rank = [](const Estimate& one) {
-    const bool pages = one.severity == Severity::kCritical;
-    const bool is_plausible = one.assumption != Assumption::kAllBacklogsGrow;
-    const bool needs_lead = one.severity == Severity::kWarning && doubt_about(one.assumption) >= 2;
-    const double days = pages ? one.days_left : weighted_days_left(one) * (needs_lead ? kMinDoubtfulLead : 1);
-    return std::tuple(pages, is_plausible, one.severity, -days);
-  };
-  const Estimate& best = *std::ranges::max_element(estimates, {}, rank);
-  for (const Assumption assumption : {Assumption::kYoungBacklogsGrow, Assumption::kTrafficRepeats}) {
-    const auto projection = std::ranges::find(estimates, assumption, &Estimate::assumption);
-    if (projection == estimates.end()) continue;
-    if (std::abs(projection->days_left - best.days_left) <= kSameDateTolerance * best.days_left) return *projection;
-  }
-  return best;
-}
-
-// Sets the disk's fill dates and growth rate. Call decide() first.
-void choose_date(DiskForecast& disk, const results::Growth& growth, TimeMs now) {
-  const double projected_per_day = outlook_bytes_per_day(growth) * disk.usage_per_new_byte;
-  disk.per_day = disk.trend_per_day > 0 ? std::max(projected_per_day, *disk.trend_per_day) : projected_per_day;
-  disk.assumption = Assumption::kTrafficRepeats;
-  disk.full_ms.reset();
-  disk.optimistic_full_ms.reset();
-  // A date that counts only some topics can be far too late, so it is given only if it already is a warning.
-  if (disk.lacks_trend() && disk.severity == Severity::kInfo) disk.estimates.clear();
-  std::vector<Estimate> candidates = disk.estimates;
-  std::erase_if(candidates, std::not_fn(&Estimate::gives_date));
-  if (candidates.empty()) return;
-
-  const Estimate& shown = estimate_to_show(candidates);
-  disk.full_ms = days_after(now, shown.days_left);
-  disk.assumption = shown.assumption;
-  if (shown.per_day > 0) disk.per_day = shown.per_day;
-  if (!is_about_recent_backlogs(shown.assumption)) return;
-  const double days_without_them = days_until(disk.limit, disk, growth, Scenario::kNone);
-  if (days_without_them != results::kUnlimited)
-    disk.optimistic_full_ms = days_after(now, std::max(shown.days_left, days_without_them));
 }
 
 // Sets `disk.near_limit_ms`. A peak that is forecast to miss the limit narrowly may well reach it.
@@ -119,52 +63,6 @@ void add_large_swing(DiskForecast& disk, const history::TimeSeriesStore& store, 
   if (swing > std::max(room, kNearLimitMargin)) disk.large_swing = swing;
 }
 
-// Returns the used bytes that are neither in a known topic nor deleted.
-double bytes_outside_topics(double used_bytes, const results::Evaluation& evaluation) {
-  const double topic_bytes = static_cast<double>(evaluation.totals().topics.disk_bytes());
-  const std::optional<results::DiskUse>& use = evaluation.storage.disks;
-  const double deleted_bytes = use ? static_cast<double>(use->deleted_bytes.value_or(0)) : 0;
-  return std::max(0.0, used_bytes - topic_bytes - deleted_bytes);
-}
-
-// Returns a warning, with no trailing full stop, if the forecast omits much data. Returns an empty string otherwise, or
-// if the disks have enough usage history, because their trend includes all data.
-std::string omitted_data_warning(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
-  if (!snapshot.covers_all_topics()) {
-    if (std::ranges::none_of(evaluation.disks, &DiskForecast::lacks_trend)) return {};
-    return "Without more disk history, this counts only some of the cluster's topics";
-  }
-  const auto is_measured = [](const DiskForecast& disk) { return disk.trend_per_day || disk.usage_per_new_byte == 0; };
-  if (std::ranges::all_of(evaluation.disks, is_measured)) return {};
-
-  double used_bytes = 0;
-  double room_bytes = results::kUnlimited;  // what can be written to the cluster until the first disk is full
-  for (const DiskForecast& disk : evaluation.disks) {
-    used_bytes += disk.usage * disk.size_bytes;
-    if (disk.usage_per_new_byte == 0) continue;
-    room_bytes = std::min(room_bytes, std::max(0.0, disk.limit - disk.usage) / disk.usage_per_new_byte);
-  }
-  const double unknown_topic_bytes = evaluation.growth.unknown_bytes;
-  const double unknown_bytes = std::min(used_bytes, unknown_topic_bytes + bytes_outside_topics(used_bytes, evaluation));
-  const bool has_warning = most_urgent_disk(evaluation)->severity != Severity::kInfo;
-  bool needs_caveat = false;
-  if (!has_warning) {
-    needs_caveat = unknown_bytes > kMaxUnknownShare * used_bytes || unknown_bytes * kMaxUnknownGrowth > room_bytes;
-  } else {
-    const double possible_topic_bytes = evaluation.storage.may_omit_topics() ? unknown_bytes : unknown_topic_bytes;
-    needs_caveat = possible_topic_bytes > kMaxUnknownShare * used_bytes || unknown_bytes > kMaxOtherShare * used_bytes;
-  }
-  if (used_bytes == 0) return {};
-  const auto percent_of_used = [&](double bytes) { return std::ceil(kPercent * std::min(1.0, bytes / used_bytes)); };
-  if (needs_caveat)
-    return fmt::format("The growth rate is unknown for {:.0f}% of the stored data", percent_of_used(unknown_bytes));
-  const double short_history_bytes = evaluation.growth.short_history_bytes;
-  const double possible_bytes = std::max(short_history_bytes * kMaxUnknownGrowth, evaluation.growth.new_traffic_bytes);
-  if (has_warning || possible_bytes <= room_bytes) return {};
-  return fmt::format("Less than a week of traffic is known for {:.0f}% of the stored data",
-                     percent_of_used(short_history_bytes));
-}
-
 // True if disk `a` needs attention before `b`.
 bool is_more_urgent(const DiskForecast& a, const DiskForecast& b) {
   if (a.severity != b.severity) return a.severity > b.severity;
@@ -184,25 +82,26 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
       static_cast<results::Disk&>(forecast) = disk;
       forecast.has_unmonitored_topics = !snapshot.covers_all_topics();
       forecast.is_read_only = bookie.status == kReadOnly;
+      forecast.compaction_stop = find_compaction_stop(bookie, disk, evaluation, store, thresholds);
     }
   }
   const results::Growth& growth = evaluation.growth;
   const TrendEstimator trends(evaluation.disks, store, thresholds);
   for (DiskForecast& disk : evaluation.disks) {
-    disk.daily_peak = daily_peak(disk, growth, store, daily_cycle_length(thresholds));
+    disk.daily_peak = daily_peak(disk, growth, store, thresholds.day());
     std::vector<Estimate> estimates = estimate_from_topics(disk, growth);
     disk.trend_per_day = trends.add_estimates(disk, estimates);
     set_estimates(disk, std::move(estimates));
-    disk.last_day_rise = daily_growth(usage_history(disk, store), thresholds.disk_min_history / 3, /*days=*/1);
+    disk.last_day_rise = trends.last_day_rise(disk);
 
     decide(disk);
     choose_date(disk, growth, now);
     hold_alert(disk, now, store);
 
     add_near_limit_date(disk, growth, now);
-    add_large_swing(disk, store, thresholds.disk_window / 2);
+    add_large_swing(disk, store, thresholds.week());
   }
-  evaluation.growth.caveat = omitted_data_warning(snapshot, evaluation);
+  choose_caveats(snapshot, evaluation);
 }
 
 std::vector<DiskForecast> forecast_after_cleanup(const results::Evaluation& evaluation,
@@ -251,7 +150,8 @@ std::vector<DiskForecast> forecast_after_cleanup(const results::Evaluation& eval
       // The topics' projections do not explain a fast rise, so assume that it continues after the cleanup.
       if (trend.assumption != Assumption::kRiseContinues) trend.per_day *= remaining_share;
       if (trend.per_day <= 0) continue;
-      trend.days_left = std::max(0.0, disk.limit - disk.usage) / trend.per_day;
+      trend.days_left =
+          days_until_full(disk, [&](double level) { return std::max(0.0, level - disk.usage) / trend.per_day; });
       estimates.push_back(trend);
     }
     set_estimates(disk, std::move(estimates));
@@ -267,14 +167,14 @@ bool disks_are_safe_for_now(const results::Evaluation& evaluation) {
     if (disk.near_limit_ms || disk.large_swing) return false;
     if (disk.usage < kSafeUsage) continue;
     const bool assumes_size = disk.size_estimated && !disk.trend_per_day;
-    if (!disk.is_known() || assumes_size || !evaluation.growth.caveat.empty()) return false;
+    if (!disk.is_known() || assumes_size || evaluation.growth.is_incomplete()) return false;
   }
   return true;
 }
 
 bool has_much_unread_data(const results::Evaluation& evaluation) {
   const auto topic_bytes = static_cast<double>(evaluation.totals().topics.disk_bytes());
-  return !evaluation.growth.caveat.empty() && evaluation.growth.unread_bytes > kMaxUnknownShare * topic_bytes;
+  return evaluation.growth.is_incomplete() && evaluation.growth.unread_bytes > kMaxUnknownShare * topic_bytes;
 }
 
 const DiskForecast* most_urgent_disk(const results::Evaluation& evaluation, std::string_view bookie) {

@@ -13,9 +13,9 @@
 
 namespace tidemark::detector {
 
-// Forecasts when each disk fills, and writes the results to `evaluation.disks` and `evaluation.growth.caveat`. The rest
-// of `evaluation.growth`, and `evaluation.measured_disks`, must be set. The steps are in estimates.h, decision.h and
-// hold.h.
+// Forecasts when each disk fills, and writes the results to `evaluation.disks` and `evaluation.growth.omission`. The
+// rest of `evaluation.growth`, and `evaluation.measured_disks`, must be set. The steps are in estimates.h, decision.h,
+// hold.h and outlook.h.
 void forecast_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store,
                     results::Evaluation& evaluation);
 

@@ -20,7 +20,7 @@ namespace tidemark::detector {
 namespace {
 
 using results::Assumption;
-using results::GrowthCause;
+using results::Caveat;
 using results::Permanence;
 
 // Returns the topics' growth without the recent backlogs that may still be consumed, in bytes per day with all copies.
@@ -30,39 +30,72 @@ double lasting_bytes_per_day(const results::Growth& growth) {
   return sum;
 }
 
-// True if one of two dates leaves over a third more time than the other. A missing date is later than any other.
-bool differ_notably(TimeMs now, TimeMs earlier, OptionalTime later) {
-  return !later || 3 * (*later - now) > 4 * (earlier - now);
+bool lacks_consumer(model::Cause cause) {
+  return descriptor_of(cause).growth == model::FindingCause::kIdle ||
+         category_of(cause) == model::Category::kNoConsumer;
 }
 
-bool condition_matters(TimeMs now, const results::DiskForecast& disk) {
-  if (!is_about_recent_backlogs(disk.assumption)) return true;
-  return differ_notably(now, *disk.full_ms, disk.optimistic_full_ms);
+// Returns what an estimate assumes, as in "'weekly-report' does not return". Returns an empty string for
+// Assumption::kTrafficRepeats.
+std::string assumption_text(const results::Evaluation& evaluation, Assumption assumption) {
+  if (assumption == Assumption::kTrafficRepeats) return {};
+  if (assumption == Assumption::kProjectionIsLow) return "it grows by a third more than projected";
+  if (assumption == Assumption::kLastDayRepeats) return "it keeps growing as on the last day";
+  if (assumption == Assumption::kRiseContinues) return "it keeps rising as in the last hours";
+  if (assumption == Assumption::kTwoDaysRepeat) return "it keeps growing as in the last two days";
+  if (assumption == Assumption::kTwoWeeksRepeat) return "it keeps growing as in the last two weeks";
+  if (is_trend(assumption)) return "it keeps growing as in the last days";
+
+  const ConditionalBacklogs backlogs = find_conditional_backlogs(evaluation, assumption);
+  if (backlogs.count == 0) return "the recent backlogs keep growing";
+  std::vector<std::string> names;
+  for (const std::string_view group : backlogs.named_groups) names.push_back(fmt::format("'{}'", group));
+  const std::size_t unnamed = backlogs.count - names.size();
+  const std::string subject = unnamed > 0 ? fmt::format("{} and {} more", fmt::join(names, ", "), unnamed)
+                                          : fmt::to_string(fmt::join(names, " and "));
+  const std::string_view verb = backlogs.are_all_idle ? "return" : "catch up";
+  return fmt::format("{} {} not {}", subject, backlogs.count == 1 ? "does" : "do", verb);
 }
 
-std::string or_current_traffic(std::string condition) {
-  return condition.empty() ? "At the current traffic" : condition;
+// Returns the clause that opens a sentence with a date.
+std::string opening_clause(const results::Evaluation& evaluation, Assumption assumption) {
+  return assumption == Assumption::kTrafficRepeats ? "At the current traffic" : condition_text(evaluation, assumption);
 }
 
-// Returns a clause such as "If 'weekly-report' does not return", or an empty string if the date needs no condition.
-std::string stated_condition(const results::Evaluation& evaluation, const results::DiskForecast& disk) {
-  return condition_matters(evaluation.at_ms, disk) ? condition_text(evaluation, disk.assumption) : "";
-}
-
-// Returns the sentences with the dates under other assumptions. Each starts with a space.
-std::string other_dates_text(const results::Evaluation& evaluation, const results::DiskForecast& disk) {
-  const auto time_left_until = [&](TimeMs at) { return time_left_text(Duration{at - evaluation.at_ms}); };
-  std::string text;
-  if (disk.optimistic_full_ms && condition_matters(evaluation.at_ms, disk))
-    text += fmt::format(" Otherwise, it still fills {}.", time_left_until(*disk.optimistic_full_ms));
-  if (disk.estimates.empty()) return text;
-  const results::Estimate& earliest = disk.estimates.front();
-  const TimeMs earliest_ms = evaluation.at_ms + rounded(earliest.days_left * kDayMs);
-  if (differ_notably(evaluation.at_ms, earliest_ms, disk.full_ms)) {
-    const std::string condition = or_current_traffic(condition_text(evaluation, earliest.assumption));
-    text += fmt::format(" {}, it fills {}.", condition, time_left_until(earliest_ms));
+// Returns the disk's caveat after a space, or an empty string.
+std::string caveat_text(const results::Evaluation& evaluation, const results::DiskForecast& disk) {
+  const auto until = [&](OptionalTime at) { return Duration{at.value_or(0) - evaluation.at_ms}; };
+  const std::string_view effect = disk.full_ms ? "so a disk may fill sooner" : "so a disk may still fill";
+  const double percent = std::ceil(kPercent * evaluation.growth.omitted_share);
+  switch (disk.caveat) {
+    case Caveat::kOldReading:
+      return fmt::format(" The usage was last read {} ago.", format_duration(disk.usage_age));
+    case Caveat::kHeldAlert:
+      return fmt::format(" An earlier {} is held for up to another {}.",
+                         disk.severity == model::Severity::kCritical ? "page" : "warning",
+                         format_duration(until(disk.held_until_ms)));
+    case Caveat::kEarlierDate:
+      return fmt::format(" {}, it fills {}.", opening_clause(evaluation, disk.estimates.front().assumption),
+                         time_left_text(Duration{days_after(0, disk.estimates.front().days_left)}));
+    case Caveat::kUnmonitoredTopics:
+      return fmt::format(" Without more disk history, this counts only some of the cluster's topics, {}.", effect);
+    case Caveat::kUnknownGrowth:
+      return fmt::format(" The growth rate is unknown for {:.0f}% of the stored data, {}.", percent, effect);
+    case Caveat::kShortHistory:
+      return fmt::format(" Less than a week of traffic is known for {:.0f}% of the stored data, {}.", percent, effect);
+    case Caveat::kAssumedSize:
+      return " The disk size is unknown, so this assumes that the disk holds only topic data.";
+    case Caveat::kNearLimitSoon:
+      return fmt::format(" It comes close to its limit {}.", time_left_text(until(disk.near_limit_ms)));
+    case Caveat::kLargeSwing:
+      return fmt::format(" It rose by {:.0f}% of its size in the last week, and another such rise could fill it.",
+                         kPercent * disk.large_swing.value_or(0));
+    case Caveat::kFillsAnyway:
+      return fmt::format(" Otherwise, it still fills {}.", time_left_text(until(disk.optimistic_full_ms)));
+    case Caveat::kNone:
+      break;
   }
-  return text;
+  return {};
 }
 
 // Returns text such as "read-only in about 7 days". `disk.full_ms` must be set.
@@ -91,10 +124,8 @@ std::string unknown_growth_text(const model::Snapshot& snapshot, const results::
 std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                               const results::DiskForecast& disk) {
   if (!disk.is_known()) return unknown_growth_text(snapshot, evaluation, disk);
-  // caveats_text() then says why the disk may still fill.
-  if (!evaluation.growth.caveat.empty()) return "There is no forecast.";
-  if (!disk.estimates.empty() || disk.near_limit_ms || disk.large_swing)
-    return "There is no fill date." + other_dates_text(evaluation, disk);
+  if (evaluation.growth.is_incomplete()) return "There is no forecast.";
+  if (!disk.estimates.empty() || disk.near_limit_ms || disk.large_swing) return "There is no fill date.";
   const double horizon_days = in_days(kForecastHorizon);
   if (disk.trend_per_day)
     return fmt::format("At the current traffic, it is not forecast to fill within {:.0f} days.", horizon_days);
@@ -136,7 +167,7 @@ ConditionalBacklogs find_conditional_backlogs(const results::Evaluation& evaluat
     const bool is_conditional = source.permanence != Permanence::kLasting && source.permanence <= newest;
     if (!is_conditional || source.bytes_per_day < fastest / 20) continue;
     fastest = std::max(fastest, source.bytes_per_day);
-    if (source.cause != GrowthCause::kIdle) backlogs.are_all_idle = false;
+    if (!lacks_consumer(source.cause)) backlogs.are_all_idle = false;
     if (std::ranges::count(backlogs.named_groups, source.group) > 0) continue;
     ++backlogs.count;
     if (backlogs.count <= kMaxNames) backlogs.named_groups.emplace_back(source.group);
@@ -145,67 +176,28 @@ ConditionalBacklogs find_conditional_backlogs(const results::Evaluation& evaluat
 }
 
 std::string condition_text(const results::Evaluation& evaluation, Assumption assumption) {
-  if (assumption == Assumption::kTrafficRepeats) return {};
-  if (assumption == Assumption::kProjectionIsLow) return "If it grows by a third more than projected";
-  if (assumption == Assumption::kLastDayRepeats) return "If it keeps growing as on the last day";
-  if (assumption == Assumption::kRiseContinues) return "If it keeps rising as in the last hours";
-  if (assumption == Assumption::kTwoDaysRepeat) return "If it keeps growing as in the last two days";
-  if (assumption == Assumption::kTwoWeeksRepeat) return "If it keeps growing as in the last two weeks";
-  if (is_trend(assumption)) return "If it keeps growing as in the last days";
-  const ConditionalBacklogs backlogs = find_conditional_backlogs(evaluation, assumption);
-  if (backlogs.count == 0) return "If the recent backlogs keep growing";
-  std::vector<std::string> names;
-  for (const std::string_view group : backlogs.named_groups) names.push_back(fmt::format("'{}'", group));
-  const std::size_t unnamed = backlogs.count - names.size();
-  const std::string subject = unnamed > 0 ? fmt::format("{} and {} more", fmt::join(names, ", "), unnamed)
-                                          : fmt::to_string(fmt::join(names, " and "));
-  const std::string_view verb = backlogs.are_all_idle ? "return" : "catch up";
-  return fmt::format("If {} {} not {}", subject, backlogs.count == 1 ? "does" : "do", verb);
+  return assumption == Assumption::kTrafficRepeats ? "" : "If " + assumption_text(evaluation, assumption);
 }
 
 std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                          const results::DiskForecast& disk) {
-  if (!disk.full_ms) return no_fill_date_text(snapshot, evaluation, disk);
-  const std::string condition = or_current_traffic(stated_condition(evaluation, disk));
-  return fmt::format("{}, {}.{}", condition, date_text(snapshot, disk), other_dates_text(evaluation, disk));
+  if (!disk.full_ms) return no_fill_date_text(snapshot, evaluation, disk) + caveat_text(evaluation, disk);
+  const Assumption stated = disk.is_conditional ? disk.assumption : Assumption::kTrafficRepeats;
+  return fmt::format("{}, {}.{}", opening_clause(evaluation, stated), date_text(snapshot, disk),
+                     caveat_text(evaluation, disk));
 }
 
 std::string usage_and_outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                                    const results::DiskForecast& disk) {
-  if (!disk.full_ms) return fmt::format("{}. {}", usage_text(disk), no_fill_date_text(snapshot, evaluation, disk));
-  std::string condition = stated_condition(evaluation, disk);
-  if (!condition.empty()) condition.replace(0, 1, " i");
+  if (!disk.full_ms) return fmt::format("{}. {}", usage_text(disk), outlook_text(snapshot, evaluation, disk));
+  const std::string condition = disk.is_conditional ? " if " + assumption_text(evaluation, disk.assumption) : "";
   return fmt::format("{}, and {}{}.{}", usage_text(disk), date_text(snapshot, disk), condition,
-                     other_dates_text(evaluation, disk));
+                     caveat_text(evaluation, disk));
 }
 
 std::string usage_text(const results::Disk& disk) {
   const std::string_view kind = is_index_disk(disk) ? "Index disk" : "Disk";
   return fmt::format("{} {:.0f}% full on {}", kind, kPercent * disk.usage, disk.bookie);
-}
-
-std::string caveats_text(const results::Evaluation& evaluation, const results::DiskForecast& disk) {
-  std::string text;
-  if (!evaluation.growth.caveat.empty() && disk.is_known())
-    text +=
-        fmt::format(" {}, so a disk may {}.", evaluation.growth.caveat, disk.full_ms ? "fill sooner" : "still fill");
-  if (disk.size_estimated && disk.full_ms && !disk.trend_per_day)
-    text += " The disk size is unknown, so this assumes that the disk holds only topic data.";
-  if (disk.near_limit_ms) {
-    const std::string time_left = time_left_text(Duration{*disk.near_limit_ms - evaluation.at_ms});
-    text += fmt::format(" It comes close to its limit {}.", time_left);
-  } else if (disk.large_swing) {
-    text += fmt::format(" It rose by {:.0f}% of its size in the last week, and another such rise could fill it.",
-                        kPercent * *disk.large_swing);
-  }
-  if (disk.usage_age > Duration{0})
-    text += fmt::format(" The usage was last read {} ago.", format_duration(disk.usage_age));
-  if (disk.held_until_ms) {
-    const std::string_view alert = disk.severity == model::Severity::kCritical ? "page" : "warning";
-    const std::string time_left = format_duration(Duration{*disk.held_until_ms - evaluation.at_ms});
-    text += fmt::format(" An earlier {} is held for up to another {}.", alert, time_left);
-  }
-  return text;
 }
 
 }  // namespace tidemark::detector

@@ -31,8 +31,7 @@ ConditionalBacklogs find_conditional_backlogs(const results::Evaluation& evaluat
 // Returns a clause such as "If 'weekly-report' does not return", or an empty string for Assumption::kTrafficRepeats.
 std::string condition_text(const results::Evaluation& evaluation, results::Assumption assumption);
 
-// Returns sentences that say when `disk` fills and under which assumption, or why it has no fill date. An
-// assumption about recent backlogs is stated only if it changes the time left by more than a third.
+// Says when `disk` fills and under which assumption, or why it has no fill date. Then gives its caveat, if it has one.
 std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                          const results::DiskForecast& disk);
 
@@ -43,9 +42,5 @@ std::string usage_text(const results::Disk& disk);
 // 7 days."
 std::string usage_and_outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                                    const results::DiskForecast& disk);
-
-// Returns warnings about the forecast's accuracy, such as an unknown disk size, and a note on a held alert, or an
-// empty string. Each sentence starts with a space.
-std::string caveats_text(const results::Evaluation& evaluation, const results::DiskForecast& disk);
 
 }  // namespace tidemark::detector

@@ -29,6 +29,14 @@ const results::BacklogProjection* largest_backlog(const results::TopicProjection
   return largest;
 }
 
+// Returns the disk space that is neither projected nor bounded by a ledger's size. A backlog without a finding is
+// assumed to keep its size, but nothing makes it do so.
+double bytes_without_growth_model(const results::TopicTotals& totals) {
+  using model::Cause;
+  const std::int64_t backlog = totals.stored[Cause::kActiveBacklog] + totals.stored[Cause::kActiveReplication];
+  return static_cast<double>(totals.disk_bytes_of(backlog) + totals.disk_bytes(Cause::kCompacted));
+}
+
 }  // namespace
 
 std::span<const double> forecast_days() {
@@ -58,27 +66,31 @@ void add_projected_growth(const results::TopicProjection& topic, double factor, 
   }
 }
 
-void GrowthSum::add(const results::Topic& topic, const std::string& ns) {
-  const auto& totals = topic.totals.topics;
+void GrowthSum::add(const model::Snapshot& snapshot, const model::TopicView& view, bool has_own_projection,
+                    results::Topic& topic) {
+  const results::TopicTotals& totals = topic.totals.topics;
+  topic.is_projected = has_own_projection || add_to_pool(snapshot, view, totals);
+  double unknown_bytes = std::max(add_unread_data(snapshot, topic), bytes_without_growth_model(totals));
   if (topic.projection) {
-    pools_[ns].exclude(totals, topic.projection->traffic.bytes_per_day);
-    add_projection(*topic.projection, ns, topic.name, topic.cursors);
-  } else {
-    pools_[ns].exclude(totals, totals.published_bytes_per_second * kSecondsPerDay);
-    growth_.unknown_bytes += static_cast<double>(totals.disk_bytes());
+    pools_[view.ns].exclude(totals, topic.projection->traffic.bytes_per_day);
+    add_projection(*topic.projection, view.ns, topic.name, topic.cursors);
+  } else if (has_own_projection) {
+    pools_[view.ns].exclude(totals, totals.published_bytes_per_second * kSecondsPerDay);
+    unknown_bytes = static_cast<double>(totals.disk_bytes());
   }
+  growth_.unknown_bytes += unknown_bytes;
 }
 
 bool GrowthSum::add_to_pool(const model::Snapshot& snapshot, const model::TopicView& topic,
                             const results::TopicTotals& totals) {
-  if (totals.published_bytes_per_second <= 0 || totals.stored[results::StorageCause::kRetention] == 0) return false;
+  if (totals.published_bytes_per_second <= 0 || totals.stored.retained() == 0) return false;
   const std::optional<model::Retention> retention = model::effective_retention(snapshot, topic).value;
   if (!retention) return false;
   pools_[topic.ns].add(totals, *retention, static_cast<double>(topic.bytes_in.value_or(0)));
   return true;
 }
 
-void GrowthSum::add_unread_data(const model::Snapshot& snapshot, const results::Topic& topic, bool is_counted) {
+double GrowthSum::add_unread_data(const model::Snapshot& snapshot, const results::Topic& topic) {
   const results::TopicTotals& totals = topic.totals.topics;
   const auto is_unread = [](const model::CursorVerdict& cursor) {
     if (cursor.mark_delete || cursor.kind == model::CursorKind::kReader || has_estimated_sizes(cursor)) return false;
@@ -86,26 +98,27 @@ void GrowthSum::add_unread_data(const model::Snapshot& snapshot, const results::
   };
   // Without the retention policy, a projection assumes that there is none.
   const bool lacks_retention = topic.projection && !model::effective_retention(snapshot, topic.name).value;
-  if (!lacks_retention && std::ranges::none_of(topic.cursors, is_unread)) return;
-  double bytes = static_cast<double>(totals.disk_bytes(results::StorageCause::kUnknown));
-  for (const results::StorageCause cause : results::kBacklogCauses)
-    bytes += static_cast<double>(totals.disk_bytes(cause));
-  if (lacks_retention) bytes = static_cast<double>(totals.disk_bytes());
+  if (!lacks_retention && std::ranges::none_of(topic.cursors, is_unread)) return 0;
+
+  const std::int64_t stored = totals.stored.backlog() + totals.stored[model::Cause::kUnread];
+  const auto bytes = static_cast<double>(lacks_retention ? totals.disk_bytes() : totals.disk_bytes_of(stored));
   growth_.unread_bytes += bytes;
-  if (!is_counted) growth_.unknown_bytes += bytes;
-  if (bytes <= largest_unread_bytes_) return;
-  largest_unread_bytes_ = bytes;
-  growth_.largest_unread_topic = topic.name;
+  if (bytes > largest_unread_bytes_) {
+    largest_unread_bytes_ = bytes;
+    growth_.largest_unread_topic = topic.name;
+  }
+  return bytes;
 }
 
 // Adds the topic's growth to the total, and records which backlog or retention policy causes it. Goes through the
 // scenarios from optimistic to pessimistic, and attributes each one's additional growth to the topic's largest backlog
 // in that scenario, or else to retention.
 void GrowthSum::add_projection(results::TopicProjection topic, const std::string& ns, std::string_view name,
-                               std::span<const model::CursorVerdict> cursors) {
+                               std::span<model::CursorVerdict> cursors) {
   if (has_bookies_) add_projected_growth(topic, 1, growth_);
   auto before = disk_bytes(topic, Scenario::kNone, {});
   growth_.projected_bytes += before;
+  growth_.written_bytes_per_day += topic.copies * topic.traffic.bytes_per_day;
   constexpr double kWeekDays = 7;
   const double horizon_days = in_days(kForecastHorizon);
   const bool is_new = topic.horizon_days < horizon_days;
@@ -125,12 +138,17 @@ void GrowthSum::add_projection(results::TopicProjection topic, const std::string
     const auto bytes = disk_bytes(topic, scenario, {0, kOutlookDays});
     const auto per_day = (bytes - std::exchange(before, bytes)) / kOutlookDays;
     if (per_day == 0) continue;
-    results::GrowthSource source{results::GrowthCause::kRetention, results::Permanence::kLasting, ns, ""};
+    results::GrowthSource source{model::Cause::kRetention, results::Permanence::kLasting, ns, ""};
     double in_a_year = 0;
     if (const auto* backlog = largest_backlog(topic, scenario); backlog != nullptr && per_day > 0) {
-      const auto& cursor = cursors[backlog->cursor];
-      source = {backlog->cause, backlog->permanence, ns,
+      model::CursorVerdict& cursor = cursors[backlog->cursor];
+      source = {cursor.cause, backlog->permanence, ns,
                 cursor.group.empty() ? std::string(cursor.cursor) : cursor.group};
+      if (source.is_expected() && names_cursor(cursor.cause)) {
+        model::HeldBytes held = cursor.held.value_or(model::HeldBytes{});
+        held.disk_bytes_per_day += per_day;
+        cursor.held = held;
+      }
     } else {
       if (topic.has_own_retention) source.topic = model::without_partition(name);
       in_a_year = topic.copies * (retained_bytes(topic, 365) - retained_bytes(topic, 0));

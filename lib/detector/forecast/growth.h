@@ -28,16 +28,10 @@ class GrowthSum {
   // Growth::gained_bytes is costly and only used for disk forecasts, so it stays 0 if the snapshot has no bookies.
   explicit GrowthSum(const model::Snapshot& snapshot) : has_bookies_(!snapshot.bookies.empty()) {}
 
-  // Adds a topic that is forecast individually; see needs_own_projection(). If `topic.projection` is empty, the topic's
-  // size is counted as data whose growth is unknown.
-  void add(const results::Topic& topic, const std::string& ns);
-
-  // Adds any other topic, if it has retained data and a publish rate. Returns whether it has.
-  bool add_to_pool(const model::Snapshot& snapshot, const model::TopicView& topic, const results::TopicTotals& totals);
-
-  // Counts the data of any topic whose growth is unknown because something was not read. `is_counted` says that add()
-  // has already counted the whole topic as unknown.
-  void add_unread_data(const model::Snapshot& snapshot, const results::Topic& topic, bool is_counted);
+  // Adds a topic whose bytes have their causes, and sets its `is_projected` and the growth of what its cursors hold.
+  // `has_own_projection` is needs_own_projection(). If such a topic has no `projection`, its growth is unknown.
+  void add(const model::Snapshot& snapshot, const model::TopicView& view, bool has_own_projection,
+           results::Topic& topic);
 
   // Returns the total growth, and records the namespaces' traffic in `store`. `evaluation` must have the totals of all
   // topics.
@@ -46,10 +40,14 @@ class GrowthSum {
 
  private:
   // Identifies a GrowthSource by cause, permanence, namespace, subscription group and topic.
-  using SourceKey = std::tuple<results::GrowthCause, results::Permanence, std::string, std::string, std::string>;
+  using SourceKey = std::tuple<model::Cause, results::Permanence, std::string, std::string, std::string>;
 
+  // Pools a topic if it has retained data and a publish rate. Returns whether it has.
+  bool add_to_pool(const model::Snapshot& snapshot, const model::TopicView& topic, const results::TopicTotals& totals);
+  // Counts the data whose growth is unknown because something was not read, and returns its size.
+  double add_unread_data(const model::Snapshot& snapshot, const results::Topic& topic);
   void add_projection(results::TopicProjection topic, const std::string& ns, std::string_view name,
-                      std::span<const model::CursorVerdict> cursors);
+                      std::span<model::CursorVerdict> cursors);
 
   bool has_bookies_;
   results::Growth growth_;

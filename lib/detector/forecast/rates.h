@@ -5,12 +5,15 @@
 #include <optional>
 #include <span>
 
+#include "base/rounded.h"
 #include "base/time.h"
 #include "history/series/series.h"
 
 namespace tidemark::detector {
 
 inline double in_days(Duration length) { return static_cast<double>(length.count()) / 86'400'000; }
+
+inline TimeMs days_after(TimeMs now, double days) { return now + rounded(days * 86'400'000); }
 
 // Returns the value of the series at time `at`, by linear interpolation. Before the first point or after the last,
 // returns that point's value. `points` must not be empty.

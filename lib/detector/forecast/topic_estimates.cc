@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "detector/forecast/compaction_stop.h"
 #include "detector/forecast/constants.h"
 #include "detector/forecast/estimates.h"
 #include "detector/forecast/growth.h"
@@ -57,7 +58,8 @@ double days_until(double level, const DiskForecast& disk, const results::Growth&
 std::vector<results::Estimate> estimate_from_topics(const DiskForecast& disk, const results::Growth& growth) {
   std::vector<results::Estimate> estimates;
   const auto add = [&](Scenario scenario, Assumption assumption, double factor = 1) {
-    const double days = days_until(disk.limit, disk, growth, scenario, factor);
+    const double days =
+        days_until_full(disk, [&](double level) { return days_until(level, disk, growth, scenario, factor); });
     if (days == results::kUnlimited) return;
     const double per_day = days > 0 ? (disk.limit - disk.usage) / days : 0;
     estimates.push_back({assumption, days, per_day});

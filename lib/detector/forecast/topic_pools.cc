@@ -8,9 +8,9 @@
 #include "detector/constants.h"
 #include "detector/forecast/constants.h"
 #include "detector/forecast/rates.h"
-#include "detector/forecast/topic_projection.h"
 #include "detector/forecast/traffic.h"
 #include "detector/rule_state.h"
+#include "detector/storage/topic_storage.h"
 
 namespace tidemark::detector {
 namespace {
@@ -43,7 +43,7 @@ std::optional<double> mean_published_bytes_per_day(const std::string& ns, const 
                                                    const Thresholds& thresholds) {
   const auto rates = points_in(store, kNamespaceRate.name(ns));
   const auto sizes = points_in(store, kNamespaceSize.name(ns));
-  const auto day = daily_cycle_length(thresholds);
+  const auto day = thresholds.day();
   if (rates.empty() || Duration{rates.back().at - rates.front().at} < day) return std::nullopt;
   const auto rate_of = [&](const auto& bytes) {
     return predict_traffic(bytes, day).value_or(results::Traffic{}).bytes_per_day;
@@ -109,7 +109,7 @@ TopicPools::Projection TopicPools::project(const std::string& ns, const results:
   const double bytes = all_bytes - excluded_.bytes;
   if (bytes <= 0) return {};
   const double copies = static_cast<double>(all.disk_bytes()) / all_bytes;
-  const Duration day = daily_cycle_length(thresholds);
+  const Duration day = thresholds.day();
 
   // Topics without a rate are idle, or their producers connect only briefly. Only the mean rate includes the latter.
   std::map<int, Pool> pools = pools_;

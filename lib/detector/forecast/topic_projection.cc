@@ -22,7 +22,6 @@ namespace {
 
 using model::CursorVerdict;
 using results::BacklogProjection;
-using results::GrowthCause;
 using results::kUnlimited;
 using results::Permanence;
 
@@ -34,7 +33,7 @@ bool may_be_lagging(const CursorVerdict& cursor) {
 bool has_notable_backlog(const CursorVerdict& cursor) {
   const model::State state = last_known_state(cursor);
   const bool pins_nothing = state == model::State::kUnused;
-  return (is_finding(state) && !pins_nothing) || needs_more_history(cursor);
+  return (is_finding(state) && !pins_nothing) || needs_more_history(cursor) || awaits_topic_compaction(cursor);
 }
 
 // True if the cursor's position stands still, so that its backlog gains everything that is published.
@@ -183,7 +182,7 @@ class TopicProjector {
     const auto first =
         cumulative_published_.empty() ? history::Point{c_.snapshot.at_ms, 0} : cumulative_published_.front();
     const auto last = cumulative_published_.empty() ? first : cumulative_published_.back();
-    if (Duration{last.at - first.at} >= 8 * daily_cycle_length(thresholds_)) return {};
+    if (Duration{last.at - first.at} >= 8 * thresholds_.day()) return {};
     auto points = publish_history(store_, c_.topic.name, std::min(last.at, c_.snapshot.at_ms));
     const bool shows_more = !points.empty() && points.front().at < first.at &&
                             points.back().value - points.front().value > last.value - first.value;
@@ -195,10 +194,10 @@ class TopicProjector {
   // current rate of 0 counts as unknown, because a producer may still publish now and then.
   std::optional<results::Traffic> estimate_traffic() const {
     if (c_.topic.terminated) return results::Traffic{};
-    if (auto traffic = predict_traffic(publish_history_if_longer(), daily_cycle_length(thresholds_))) return traffic;
-    if (auto traffic = predict_traffic(cumulative_published_, daily_cycle_length(thresholds_))) return traffic;
+    if (auto traffic = predict_traffic(publish_history_if_longer(), thresholds_.day())) return traffic;
+    if (auto traffic = predict_traffic(cumulative_published_, thresholds_.day())) return traffic;
     // The sample may fall within a burst, so a day's traffic is capped at the stored size.
-    const double max_per_day = static_cast<double>(totals_.stored.total()) / in_days(daily_cycle_length(thresholds_));
+    const double max_per_day = static_cast<double>(totals_.stored.total()) / in_days(thresholds_.day());
     const double current = std::min(totals_.published_bytes_per_second * kSecondsPerDay, max_per_day);
     if (current <= 0) return std::nullopt;
     return results::Traffic{.bytes_per_day = current};
@@ -230,17 +229,17 @@ class TopicProjector {
   }
 
   bool most_bytes_have_unknown_cause() const {
-    return 2 * totals_.stored[results::StorageCause::kUnknown] > totals_.stored.total();
+    return 2 * totals_.stored[model::Cause::kUnread] > totals_.stored.total();
   }
 
   // True if data that is `age_days` old is within the time limit, allowing for late enforcement by the broker.
   bool is_within_age_limit(double limit_days, double age_days) const {
-    return age_days <= kTolerance * limit_days + in_days(daily_cycle_length(thresholds_));
+    return age_days <= kTolerance * limit_days + in_days(thresholds_.day());
   }
 
   void add_retention(const model::Retention& retention, double size, results::TopicProjection& topic) const {
     if (!model::retains_acknowledged_data(retention)) return;
-    const auto overdue = static_cast<double>(totals_.stored[results::StorageCause::kAwaitingTrim]);
+    const auto overdue = static_cast<double>(totals_.stored[model::Cause::kAwaitingTrim]);
     // Decide whether the broker enforces retention. Even when it does, much data can briefly await deletion after a
     // burst of messages expires. So retention also counts as enforced if the topic's size and age are within the
     // limits.
@@ -274,6 +273,12 @@ class TopicProjector {
     return view.position_outdated || (is_newer(c_.topic.broker_stats_at_ms, view.position_at_ms) && has_shrunk);
   }
 
+  // Returns the backlog at which the cursor's topic compaction will run, or 0 if it is not waiting for one.
+  std::int64_t compaction_threshold_bytes(const CursorVerdict& cursor) const {
+    if (!awaits_topic_compaction(cursor)) return 0;
+    return model::effective_compaction_threshold(c_.snapshot, c_.topic).value.value_or(0);
+  }
+
   BacklogProjection project_backlog(std::size_t index) const {
     const auto& cursor = c_.verdicts[index];
     if (cursor.kind == model::CursorKind::kReader) return {};
@@ -286,6 +291,11 @@ class TopicProjector {
       backlog.bytes_per_day = published_bytes_per_day_ * unread_share(c_.topic.cursors[index]);
     }
     if (backlog.bytes_per_day <= 0) return backlog;
+    if (const auto threshold = static_cast<double>(compaction_threshold_bytes(cursor)); threshold > 0) {
+      // No TTL or quota applies to the compactor, and nothing else makes it run.
+      backlog.max_bytes = std::max(backlog.bytes, threshold);
+      return backlog;
+    }
     set_ttl_and_quota_limits(cursor, backlog);
     classify_permanence(cursor, backlog);
     if (backlog.permanence != Permanence::kLasting) {
@@ -295,7 +305,6 @@ class TopicProjector {
           std::max(age_days * backlog.bytes_per_day, static_cast<double>(known_pinned_bytes(cursor)));
       backlog.max_bytes = std::min(backlog.max_bytes, backlog.bytes + kMaxExtrapolation * grown_bytes);
     }
-    backlog.cause = classify_growth_cause(cursor, backlog);
     return backlog;
   }
 
@@ -335,7 +344,7 @@ class TopicProjector {
   void classify_permanence(const CursorVerdict& cursor, BacklogProjection& backlog) const {
     const auto now = c_.snapshot.at_ms;
     const auto& context = cursors_[backlog.cursor];
-    const auto day = in_days(daily_cycle_length(thresholds_));
+    const auto day = in_days(thresholds_.day());
     const auto pause_days = learned_period_days(context, 7 * day);
     const double idle_days = inactive_days(cursor, now);
     if (may_return(cursor) && is_on_time(idle_days, pause_days)) {
@@ -356,13 +365,6 @@ class TopicProjector {
     backlog.days_until_run = std::max(0.0, period_days - age_days);
   }
 
-  GrowthCause classify_growth_cause(const CursorVerdict& cursor, const BacklogProjection& backlog) const {
-    if (cursor.kind == model::CursorKind::kReplicator) return GrowthCause::kReplication;
-    const bool is_stuck = backlog_cause(cursor) != results::StorageCause::kLagging && is_stopped(cursor);
-    if (is_stuck && backlog.permanence == Permanence::kLasting && backlog.period_days == 0) return GrowthCause::kPinned;
-    return is_consumerless(last_known_state(cursor)) ? GrowthCause::kIdle : GrowthCause::kLagging;
-  }
-
   const EvaluatedTopic& c_;
   const std::span<const CursorContext> cursors_;
   const history::TimeSeriesStore& store_;
@@ -376,14 +378,6 @@ class TopicProjector {
 };
 
 }  // namespace
-
-double retention_days(const model::Retention& retention) {
-  return retention.minutes < 0 ? kUnlimited : static_cast<double>(retention.minutes) * 60 / kSecondsPerDay;
-}
-
-double retention_bytes(const model::Retention& retention) {
-  return retention.megabytes < 0 ? kUnlimited : static_cast<double>(retention.megabytes) * (1 << 20);
-}
 
 bool is_within_schedule(const results::Topic& topic, const CursorVerdict& cursor, TimeMs now) {
   const auto is_its_schedule = [&](const BacklogProjection& backlog) {
@@ -401,11 +395,11 @@ bool needs_own_projection(const EvaluatedTopic& c, const results::TopicTotals& t
   if (totals.stored.total() == 0) return false;
   if (std::ranges::any_of(c.verdicts, has_notable_backlog)) return true;
   if (has_only_broker_stats(c.snapshot, c.topic)) {
-    const bool is_recent = is_within(daily_cycle_length(thresholds), c.topic.internal_stats_at_ms, c.snapshot.at_ms);
-    if (!is_recent || c.topic.ledgers.omitted() || totals.stored[results::StorageCause::kRetention] == 0) return false;
+    const bool is_recent = is_within(thresholds.day(), c.topic.internal_stats_at_ms, c.snapshot.at_ms);
+    if (!is_recent || c.topic.ledgers.omitted() || totals.stored.retained() == 0) return false;
   }
   const auto is_dated = [](const model::Ledger& ledger) { return ledger.closed_ms.has_value(); };
-  return totals.stored[results::StorageCause::kUnknown] > 0 ||
+  return totals.stored[model::Cause::kUnread] > 0 ||
          std::ranges::any_of(ledgers_with_known_close_times(c).list(), is_dated);
 }
 

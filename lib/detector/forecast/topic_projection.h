@@ -14,16 +14,6 @@
 
 namespace tidemark::detector {
 
-// Returns the length of the daily traffic cycle. It is a day, unless a test shortens detect.disk_window.
-inline Duration daily_cycle_length(const Thresholds& thresholds) {
-  return std::clamp<Duration>(thresholds.disk_window / 14, Duration{1}, std::chrono::days{1});
-}
-
-// Returns the retention policy's time limit in days, or results::kUnlimited.
-double retention_days(const model::Retention& retention);
-// Returns the retention policy's size limit in bytes, or results::kUnlimited.
-double retention_bytes(const model::Retention& retention);
-
 // True for a periodic job whose next run, according to its learned schedule, is not overdue.
 bool is_within_schedule(const results::Topic& topic, const model::CursorVerdict& cursor, TimeMs now);
 

@@ -2,6 +2,7 @@
 
 #include "detector/bookie/disks.h"
 #include "detector/constants.h"
+#include "detector/forecast/compaction_stop.h"
 #include "detector/forecast/constants.h"
 #include "detector/forecast/estimates.h"
 #include "detector/forecast/peaks.h"
@@ -37,17 +38,18 @@ bool is_catching_up_with(const results::Disk& peer, const results::Disk& disk, c
   return !peer_usage.empty() && own_lowest < kMaxNewDiskShare * scale * lowest_usage_ratio(peer_usage);
 }
 
-// Returns the days until the disk is full if its last `cycle` repeats, each time higher by `per_day`. This counts the
-// peaks, so that the date does not recede after a compaction or on a weekend.
-double days_left_at(double per_day, const results::Disk& disk, const UsageSeries& usage, Duration cycle) {
-  double days_left = std::max(0.0, disk.limit - disk.usage) / per_day;
+// Returns the days until the disk reaches `target` if its last `cycle` repeats, each time higher by `per_day`. This
+// counts the peaks, so that the date does not recede after a compaction or on a weekend.
+double days_left_at(double target, double per_day, const results::Disk& disk, const UsageSeries& usage,
+                    Duration cycle) {
+  double days_left = std::max(0.0, target - disk.usage) / per_day;
   for (const history::Point& point : last_points(usage, cycle)) {
     // A peak is expected to repeat only if the history shows it in the cycle before.
     const TimeMs one_cycle_earlier = point.at - cycle.count();
     if (one_cycle_earlier < usage.front().at) continue;
     const double cycle_before = value_at(usage, one_cycle_earlier) / kMillion;
     const double level = std::min(static_cast<double>(point.value) / kMillion, cycle_before + per_day * in_days(cycle));
-    const double days_after_point = std::max((disk.limit - level) / per_day, in_days(cycle));
+    const double days_after_point = std::max((target - level) / per_day, in_days(cycle));
     days_left = std::min(days_left, days_after_point - in_days(Duration{usage.back().at - point.at}));
   }
   return days_left;
@@ -72,8 +74,8 @@ void add_recent_rises(const results::Disk& disk, const UsageSeries& usage, const
 double two_week_trend(const results::Disk& disk, const UsageSeries& usage, const history::TimeSeriesStore& store,
                       const Thresholds& thresholds, double projected_per_day) {
   const std::vector<history::Point> explained_bytes = explained_bytes_history(store);
-  if (time_covered_by(explained_bytes) < thresholds.disk_window * 5 / 6) return 0;
-  const Duration recent = thresholds.disk_min_history;
+  if (time_covered_by(explained_bytes) < std::max(thresholds.disk_window, 2 * thresholds.week()) * 5 / 6) return 0;
+  const Duration recent = 3 * thresholds.day();
   const double beyond_projection = long_term_growth_per_day(usage, recent) - projected_per_day;
   const double beyond_limits = long_term_growth_per_day(without_topics(usage, disk, explained_bytes), recent);
   return std::min(beyond_projection, beyond_limits);
@@ -103,6 +105,17 @@ double TrendEstimator::week_trend(const results::Disk& disk, const UsageSeries& 
   return is_steady ? std::min(mean_per_day, steady_per_day) : 0;
 }
 
+std::optional<double> TrendEstimator::last_day_rise(const results::DiskForecast& disk) const {
+  const UsageSeries usage = usage_history(disk, store_);
+  const std::optional<double> rise = daily_growth(usage, day_, /*days=*/1);
+  if (!rise) return std::nullopt;
+  // One peak is enough to stop the compaction.
+  const double days = days_until_full(disk, [&](double level) {
+    return *rise > 0 && level < disk.limit ? days_left_at(level, *rise, disk, usage, day_) : results::kUnlimited;
+  });
+  return days > 0 && days != results::kUnlimited ? std::max(*rise, (disk.limit - disk.usage) / days) : rise;
+}
+
 std::optional<double> TrendEstimator::add_estimates(const results::DiskForecast& disk,
                                                     std::vector<results::Estimate>& estimates) const {
   const UsageSeries usage = usage_history(disk, store_);
@@ -113,7 +126,10 @@ std::optional<double> TrendEstimator::add_estimates(const results::DiskForecast&
 
   const auto add = [&](Assumption assumption, double rate, Duration longest_cycle) {
     if (rate <= 0) return;
-    const double days = std::min(days_left_at(rate, disk, usage, day_), days_left_at(rate, disk, usage, longest_cycle));
+    const double days = days_until_full(disk, [&](double level) {
+      return std::min(days_left_at(level, rate, disk, usage, day_),
+                      days_left_at(level, rate, disk, usage, longest_cycle));
+    });
     estimates.push_back({assumption, days, rate});
   };
   add_recent_rises(disk, usage, store_, estimates);

@@ -11,7 +11,7 @@ namespace tidemark::detector {
 // Returns all rules in evaluation order.
 std::span<const Rule* const> all_rules();
 
-// Returns the rule with this name, or nullptr. Cursor states are not rules; see model::kStates.
-const Rule* find_rule(std::string_view name);
+// `id` must not be model::RuleId::kCursorState.
+const Rule& rule_with(model::RuleId id);
 
 }  // namespace tidemark::detector

@@ -7,7 +7,7 @@ namespace tidemark::detector {
 
 model::Finding& RuleOutput::add(std::string subject) {
   auto& finding = findings.emplace_back();
-  finding.rule = rule.name;
+  finding.rule = rule.id;
   finding.level = rule.level;
   finding.severity = rule.severity;
   finding.subject = std::move(subject);

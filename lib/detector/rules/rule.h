@@ -75,7 +75,7 @@ inline constexpr std::string_view kRemedyByCause =
 
 // A detection rule: its metadata and callbacks. At least one of `check_topic` and `check_cluster` must be set.
 struct Rule {
-  std::string_view name;
+  model::RuleId id;
   // The kind of object that the rule reports on by default, such as a topic or a bookie.
   model::Level level;
   model::Severity severity;  // default severity of the rule's findings

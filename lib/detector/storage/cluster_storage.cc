@@ -14,10 +14,12 @@
 namespace tidemark::detector {
 namespace {
 
+using results::StorageNote;
+
 // For use when brokers cannot report topic sizes: adds a note with the largest topics according to the bookies' ledger
 // list, or on how to enable that list. It is off by default, because listing can exhaust a small bookie's memory.
 void add_ledger_ranking(const model::Snapshot& snapshot, results::Evaluation& evaluation) {
-  auto& missing_data_notes = evaluation.storage.missing_data_notes;
+  auto& notes = evaluation.storage.notes;
   std::vector<std::string> topics;
   topics.reserve(snapshot.largest_topics_in_ledger_list.size());
   for (const auto& [topic, bytes] : snapshot.largest_topics_in_ledger_list)
@@ -26,39 +28,33 @@ void add_ledger_ranking(const model::Snapshot& snapshot, results::Evaluation& ev
     return bookie.state() == model::BookieState::kReadOnly && bookie.capacity_bytes;
   };
   if (!topics.empty()) {
-    missing_data_notes.push_back(
+    notes.emplace_back(
         fmt::format("Largest topics by their closed ledgers on the bookies: {}.", fmt::join(topics, ", ")));
   } else if (std::ranges::any_of(snapshot.bookies, can_list)) {
-    missing_data_notes.emplace_back(
-        "To rank the topics by the bookies' ledger list, add --set poll.ledger_list_interval=1h.");
+    notes.emplace_back("To rank the topics by the bookies' ledger list, add --set poll.ledger_list_interval=1h.");
   }
 }
 
 void add_notes_on_unmeasured_topics(const model::Snapshot& snapshot, results::Evaluation& evaluation) {
   auto& storage = evaluation.storage;
-  auto& missing_data_notes = storage.missing_data_notes;
-  if (evaluation.outage) missing_data_notes.push_back(evaluation.outage->cause);
-  if (storage.has_unread_lists)
-    missing_data_notes.emplace_back("Topics may be missing, because some could not be listed.");
+  auto& notes = storage.notes;
+  if (evaluation.outage) notes.emplace_back(evaluation.outage->cause, StorageNote::kOutage);
+  if (storage.has_unread_lists) notes.emplace_back("Topics may be missing, because some could not be listed.");
   if (const auto brokers = std::ranges::count_if(snapshot.brokers, &model::BrokerView::partial)) {
-    missing_data_notes.push_back(
-        fmt::format("Topic sizes may be missing or outdated: the statistics of {} of {} are incomplete.", brokers,
-                    counted(snapshot.brokers.size(), "broker")));
+    notes.emplace_back(fmt::format("Topic sizes may be missing or outdated: the statistics of {} of {} are incomplete.",
+                                   brokers, counted(snapshot.brokers.size(), "broker")));
   }
   const auto& topics = evaluation.totals().topics;
-  if (topics.pending > 0)
-    missing_data_notes.push_back(fmt::format("Not read yet: {}.", counted(topics.pending, "topic")));
+  if (topics.pending > 0) notes.emplace_back(fmt::format("Not read yet: {}.", counted(topics.pending, "topic")));
   if (const auto failed = storage.unmeasured_topics - topics.topics_awaiting_size)
-    missing_data_notes.push_back(fmt::format("The size of {} could not be read.", counted(failed, "topic")));
+    notes.emplace_back(fmt::format("The size of {} could not be read.", counted(failed, "topic")));
   if (storage.may_omit_topics()) add_ledger_ranking(snapshot, evaluation);
-  missing_data_notes.insert(missing_data_notes.end(), snapshot.missing_data_notes.begin(),
-                            snapshot.missing_data_notes.end());
-  missing_data_notes.insert(missing_data_notes.end(), snapshot.scope_notes.begin(), snapshot.scope_notes.end());
+  for (const std::string& note : snapshot.missing_data_notes) notes.emplace_back(note);
+  for (const std::string& note : snapshot.scope_notes) notes.emplace_back(note, StorageNote::kScope);
   if (storage.unmeasured_last_ledgers > 0) {
-    missing_data_notes.push_back(
-        fmt::format("The last ledger of {} is not counted: the stored metadata does not have its size.",
-                    counted(storage.unmeasured_last_ledgers, "topic")));
-    storage.remainder_notes.push_back(missing_data_notes.back());
+    notes.emplace_back(fmt::format("The last ledger of {} is not counted: the stored metadata does not have its size.",
+                                   counted(storage.unmeasured_last_ledgers, "topic")),
+                       StorageNote::kRemainder);
   }
 }
 
@@ -101,7 +97,7 @@ results::DiskUse disk_space(const model::Snapshot& snapshot, const results::Meas
 }
 
 results::DiskUse disk_use(const model::Snapshot& snapshot, results::Evaluation& evaluation) {
-  auto& missing_data_notes = evaluation.storage.missing_data_notes;
+  auto& notes = evaluation.storage.notes;
   const results::MeasuredDisks& measured = evaluation.measured_disks;
   auto disks = disk_space(snapshot, measured);
   disks.topic_bytes = evaluation.storage.measured(evaluation.totals().topics.disk_bytes());
@@ -124,10 +120,10 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, results::Evaluation& 
   const std::int64_t topic_bytes = evaluation.totals().topics.disk_bytes();
   const bool shows_remainder = snapshot.covers_all_topics() && measured.capacity_bytes > 0;
   if (shows_remainder && bookies_without_deleted_size > 0) {
-    missing_data_notes.push_back(
+    notes.emplace_back(
         fmt::format("Deleted data on {} of {} counts as other data, because no garbage collection has measured it yet.",
-                    bookies_without_deleted_size, counted(snapshot.bookies.size(), "bookie")));
-    evaluation.storage.remainder_notes.push_back(missing_data_notes.back());
+                    bookies_without_deleted_size, counted(snapshot.bookies.size(), "bookie")),
+        StorageNote::kRemainder);
   }
   const auto unexplained = disks.used_bytes - topic_bytes - disks.deleted_bytes.value_or(0);
   const std::int64_t live_on_disks = std::min(rounded(live), disks.used_bytes);
@@ -137,10 +133,11 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, results::Evaluation& 
   const std::int64_t unreferenced = excess_live - possible_headers;
   if (shows_remainder && possible_headers > disks.used_bytes / 20) {
     const double percent = 100 * static_cast<double>(possible_headers) / static_cast<double>(disks.used_bytes);
-    missing_data_notes.push_back(fmt::format(
-        "Up to {:.0f}% of the used space may be entry headers of uninspected topics, and counts as other data.",
-        percent));
-    evaluation.storage.remainder_notes.push_back(missing_data_notes.back());
+    notes.emplace_back(
+        fmt::format(
+            "Up to {:.0f}% of the used space may be entry headers of uninspected topics, and counts as other data.",
+            percent),
+        StorageNote::kRemainder);
   }
   const bool all_measured =
       std::ranges::all_of(snapshot.bookies, [](const auto& one) { return one.live_bytes.has_value(); });
@@ -175,8 +172,7 @@ void break_down_disk_usage(const model::Snapshot& snapshot, results::Evaluation&
     reason = "these results cover only part of the cluster's topics";
   }
   if (reason) {
-    storage.why_no_disks = fmt::format("Used disk space is not broken down: {}.", *reason);
-    storage.missing_data_notes.push_back(storage.why_no_disks);
+    storage.notes.emplace_back(fmt::format("Used disk space is not broken down: {}.", *reason), StorageNote::kNoDisks);
   } else {
     storage.disks = disk_use(snapshot, evaluation);
   }

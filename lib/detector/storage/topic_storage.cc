@@ -4,29 +4,50 @@
 #include <optional>
 #include <utility>
 
-#include "base/rounded.h"
 #include "base/time.h"
+#include "detector/constants.h"
 #include "detector/cursor/cursor_context.h"
 #include "model/disk_size.h"
 #include "model/policies.h"
+#include "model/results/forecast.h"
 #include "pulsar/retention/view.h"
 
 namespace tidemark::detector {
 namespace {
 
+using model::Cause;
 using model::CursorVerdict;
 using model::State;
-using results::StorageCause;
 
 std::int64_t known_backlog_entries(const CursorVerdict& verdict) {
   return std::max(verdict.pinned_entries.value_or(0), verdict.backlog_entries.value_or(0));
+}
+
+// Ranks the cursor by how likely it is to advance, from 0 for an abandoned or stuck one.
+int rank_by_standstill(const CursorVerdict& verdict) {
+  if (verdict.kind == model::CursorKind::kReplicator) return 3;
+  if (is_unverified(verdict)) return 4;
+  switch (last_known_state(verdict)) {
+    case State::kSuspect:
+    case State::kIdle:
+    case State::kRewound:
+      return 1;
+    case State::kOk:
+    case State::kLagging:
+    case State::kDelayed:
+      return 2;
+    case State::kUnknown:
+      return 4;
+    default:
+      return 0;
+  }
 }
 
 // Returns the durable cursor with the lowest `rank`. Considers the cursors with a known position if `positioned` is
 // true, and the others if not. On a tie, prefers an abandoned or stuck cursor to one that may still advance.
 template <class Rank>
 const CursorVerdict* slowest_by(std::span<const CursorVerdict> cursors, bool positioned, Rank rank) {
-  const auto key = [&](const CursorVerdict& cursor) { return std::pair(rank(cursor), backlog_cause(cursor)); };
+  const auto key = [&](const CursorVerdict& cursor) { return std::pair(rank(cursor), rank_by_standstill(cursor)); };
   const CursorVerdict* slowest = nullptr;
   for (const auto& cursor : cursors) {
     if (cursor.kind == model::CursorKind::kReader || cursor.mark_delete.has_value() != positioned) continue;
@@ -39,10 +60,10 @@ std::int64_t bytes_on_bookies(const model::LedgerSums& sums) { return sums.bytes
 
 // Without the ledger list, acknowledged data is assumed to be kept by retention if there is such a policy. Otherwise
 // the broker deletes closed ledgers within minutes, so the data is in a ledger that is still in use.
-StorageCause cause_by_policy(const EvaluatedTopic& c) {
+Cause cause_by_policy(const EvaluatedTopic& c) {
   const auto retention = model::effective_retention(c.snapshot, c.topic).value;
-  if (!retention) return StorageCause::kUnknown;
-  return model::retains_acknowledged_data(*retention) ? StorageCause::kRetention : StorageCause::kOpenLedger;
+  if (!retention) return Cause::kUnread;
+  return model::retains_acknowledged_data(*retention) ? Cause::kRetention : Cause::kOpenLedger;
 }
 
 // The bytes on the bookies that follow a position, and those that precede it in the same ledger.
@@ -62,11 +83,11 @@ BytesAroundPosition split_bytes_at_position(const model::Ledgers& ledgers, const
 // The part of a topic's size that is not yet assigned to a storage cause, such as backlog or retention. take() never
 // assigns more than is left, so that the causes add up to the topic's size.
 struct UnassignedBytes {
-  void take(StorageCause cause, std::int64_t bytes, bool estimated = false) {
+  void take(Cause cause, std::int64_t bytes, bool estimated = false) {
     bytes = std::clamp<std::int64_t>(bytes, 0, left);
     left -= bytes;
     stored[cause] += bytes;
-    if (estimated && cause != StorageCause::kUnknown) stored.estimated += bytes;
+    if (estimated && cause != Cause::kUnread) stored.estimated += bytes;
   }
 
   std::int64_t left = 0;
@@ -80,13 +101,13 @@ void assign_causes_from_ledgers(const EvaluatedTopic& c, const BytesAroundPositi
   const auto retained = held.retained - held.retained_offloaded;
   const auto deletable = held.deletable - held.deletable_offloaded + held.boundary;
   const auto closed = bytes_on_bookies(c.topic.ledgers.sums()) - slowest.backlog - slowest.acknowledged;
-  bytes.take(StorageCause::kRetention, retained);
+  bytes.take(Cause::kRetention, retained);
   bytes.take(cause_by_policy(c), closed - retained - deletable, true);  // ledgers whose close time or policy is unknown
   // Assign the deletable ledgers last, so that they get fewer bytes if the broker has deleted some of them since the
   // ledger list was read.
-  const auto in_use = slowest.in_last_ledger ? StorageCause::kOpenLedger : StorageCause::kPartialLedger;
+  const auto in_use = slowest.in_last_ledger ? Cause::kOpenLedger : Cause::kPartialLedger;
   bytes.take(in_use, std::min(slowest.acknowledged, closed + slowest.acknowledged - retained - deletable));
-  bytes.take(StorageCause::kAwaitingTrim, deletable);
+  bytes.take(Cause::kAwaitingTrim, deletable);
 }
 
 // True if the ledger list and the cursor positions are at least as new as the topic's size and backlog size.
@@ -145,16 +166,20 @@ results::StoredBytes split_bytes_by_cause(const EvaluatedTopic& c, std::int64_t 
   UnassignedBytes bytes{total, {}};
   // The backlog can exceed `total`, the size on the bookies, if its oldest ledgers are offloaded. All data on the
   // bookies is then backlog.
-  bytes.take(holder != nullptr ? backlog_cause(*holder) : StorageCause::kLagging, backlog.value_or(0),
+  bytes.take(holder != nullptr ? unassigned_cause(*holder) : Cause::kActiveBacklog, backlog.value_or(0),
              c.topic.scalable);
   if (slowest && c.trim != nullptr) assign_causes_from_ledgers(c, *slowest, bytes);
   if (exact) {
     // Any remaining bytes were written between reading the ledger list and reading the topic's size.
-    bytes.take(StorageCause::kOpenLedger, bytes.left);
+    bytes.take(Cause::kOpenLedger, bytes.left);
   } else {
     // Without the broker's backlog size, a cursor whose position is unknown may need any of the remaining bytes.
-    bytes.take(reported_backlog ? cause_by_policy(c) : StorageCause::kUnknown, bytes.left, true);
+    bytes.take(reported_backlog ? cause_by_policy(c) : Cause::kUnread, bytes.left, true);
   }
+  const std::optional<model::Retention> retention =
+      bytes.stored[Cause::kOpenLedger] > 0 ? model::effective_retention(c.snapshot, c.topic).value : std::nullopt;
+  if (retention && keeps_open_ledger(*retention, total))
+    bytes.stored[Cause::kRetention] += std::exchange(bytes.stored[Cause::kOpenLedger], 0);
   return bytes.stored;
 }
 
@@ -170,7 +195,7 @@ void add_copies_and_headers(const EvaluatedTopic& c, results::TopicTotals& total
   const std::int64_t write_quorum = model::effective_write_quorum(c.snapshot, topic).value.value_or(1);
   // The compactor ignores persistence policies and uses the broker's default write quorum.
   const std::int64_t compacted_quorum = c.snapshot.defaults.write_quorum.value_or(write_quorum);
-  const std::int64_t compacted_bytes = totals.stored[StorageCause::kCompacted];
+  const std::int64_t compacted_bytes = totals.stored[Cause::kCompacted];
   const std::int64_t ledger_bytes = totals.stored.total() - compacted_bytes;
 
   const std::int64_t ledgers_on_disk = model::size_on_disk(c.snapshot, topic, ledger_bytes);
@@ -178,13 +203,7 @@ void add_copies_and_headers(const EvaluatedTopic& c, results::TopicTotals& total
       model::size_on_disk(compacted_bytes, static_cast<double>(topic.compacted_entries), compacted_quorum);
   totals.extra_copies_bytes = ledgers_on_disk + compacted_on_disk - totals.stored.total();
 
-  const double disk_bytes_per_byte =
-      static_cast<double>(ledgers_on_disk) / static_cast<double>(std::max<std::int64_t>(1, ledger_bytes));
-  for (const results::StorageCauseDescriptor& descriptor : results::kStorageCauses) {
-    const std::int64_t bytes = totals.stored[descriptor.cause];
-    totals.extra_bytes_by_cause[descriptor.cause] = rounded(disk_bytes_per_byte * static_cast<double>(bytes)) - bytes;
-  }
-  totals.extra_bytes_by_cause[StorageCause::kCompacted] = compacted_on_disk - compacted_bytes;
+  totals.extra_compacted_bytes = compacted_on_disk - compacted_bytes;
 
   const std::int64_t unlisted_bytes = std::max<std::int64_t>(0, ledger_bytes - topic.ledgers.sums().bytes);
   totals.max_uncounted_header_bytes = max_header_bytes(topic, unlisted_bytes, write_quorum);
@@ -194,27 +213,23 @@ void add_copies_and_headers(const EvaluatedTopic& c, results::TopicTotals& total
 
 }  // namespace
 
-StorageCause backlog_cause(const CursorVerdict& verdict) {
-  if (verdict.kind == model::CursorKind::kReplicator) return StorageCause::kReplication;
-  // The cursor's broker could not be read, so the cursor may have consumers.
-  if (is_unverified(verdict)) return StorageCause::kUnknown;
-  switch (last_known_state(verdict)) {
-    case State::kSuspect:
-    case State::kIdle:
-    case State::kRewound:
-      return StorageCause::kIdle;
-    case State::kUnknown:
-      if (verdict.connection == model::Connection::kIdle) return StorageCause::kIdle;
-      // The consumer count is outdated. A count of 0 does not prove that the subscription is idle, because consumers
-      // may have connected since, as on a topic that was just loaded.
-      return verdict.consumers > 0 ? StorageCause::kLagging : StorageCause::kUnknown;
-    case State::kOk:
-    case State::kLagging:
-    case State::kDelayed:
-      return StorageCause::kLagging;
-    default:
-      return StorageCause::kPinned;
-  }
+Cause unassigned_cause(const CursorVerdict& verdict) {
+  if (verdict.kind == model::CursorKind::kReplicator) return Cause::kActiveReplication;
+  const bool is_unknown = last_known_state(verdict) == State::kUnknown && verdict.consumers.value_or(0) == 0;
+  return is_unknown || is_unverified(verdict) ? Cause::kUnread : Cause::kActiveBacklog;
+}
+
+bool keeps_open_ledger(const model::Retention& retention, std::int64_t topic_bytes) {
+  if (!model::retains_acknowledged_data(retention)) return false;
+  return static_cast<double>(topic_bytes) <= retention_bytes(retention) && retention_days(retention) >= 1;
+}
+
+double retention_days(const model::Retention& retention) {
+  return retention.minutes < 0 ? results::kUnlimited : static_cast<double>(retention.minutes) * 60 / kSecondsPerDay;
+}
+
+double retention_bytes(const model::Retention& retention) {
+  return retention.megabytes < 0 ? results::kUnlimited : static_cast<double>(retention.megabytes) * (1 << 20);
 }
 
 const CursorVerdict* slowest_cursor(std::span<const CursorVerdict> cursors) {
@@ -249,15 +264,15 @@ void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
   const auto size = std::max<std::int64_t>(0, by_metadata ? listed.bytes : *total_bytes);
   const auto total = std::clamp<std::int64_t>(size - listed.offloaded_bytes, 0, kMaxTopicBytes);
   totals.stored = split_bytes_by_cause(c, total, backlog_bytes);
-  totals.stored[StorageCause::kCompacted] = std::min(compacted_size(c), kMaxTopicBytes);
+  totals.stored[Cause::kCompacted] = std::min(compacted_size(c), kMaxTopicBytes);
   add_copies_and_headers(c, totals);
 }
 
-void remember_size(const model::TopicView& topic, const results::TopicTotals& totals, history::StoredSize& size) {
-  if (!topic.has_size() || topic.has_unseen_segments) return;
+std::optional<history::StoredSize> size_to_remember(const model::TopicView& topic, const results::TopicTotals& totals) {
+  if (!topic.has_size() || topic.has_unseen_segments) return std::nullopt;
   const auto& stored = totals.stored;
-  const auto compacted = stored[StorageCause::kCompacted];
-  size = {stored.total() - compacted, stored.total() - stored.acknowledged(), compacted};
+  const auto compacted = stored[Cause::kCompacted];
+  return history::StoredSize{stored.total() - compacted, stored.backlog(), compacted};
 }
 
 }  // namespace tidemark::detector

@@ -34,10 +34,25 @@ const model::CursorVerdict* slowest_cursor(std::span<const model::CursorVerdict>
 // the disk space of its copies and entry headers, `unknown_size` and `unknown_last_ledger` in `totals`.
 void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals);
 
-// Saves the topic's size from `totals` in `size`, for later polls in which the broker does not report it.
-void remember_size(const model::TopicView& topic, const results::TopicTotals& totals, history::StoredSize& size);
+// Returns the size to save for later polls in which the broker does not report it, or nullopt if this poll has none.
+// `totals` must be as add_storage() has left them.
+std::optional<history::StoredSize> size_to_remember(const model::TopicView& topic, const results::TopicTotals& totals);
 
-// Returns the storage category, such as idle or lagging, for the backlog of a topic whose slowest cursor is `verdict`.
-results::StorageCause backlog_cause(const model::CursorVerdict& verdict);
+// Returns the cause under which add_storage() counts the backlog of a topic whose slowest cursor is `verdict`. If that
+// cursor needs attention, assign_backlog() then divides those bytes.
+model::Cause unassigned_cause(const model::CursorVerdict& verdict);
+
+// Return the retention policy's limits, or results::kUnlimited.
+double retention_days(const model::Retention& retention);
+double retention_bytes(const model::Retention& retention);
+
+// True if the policy will keep a topic's open ledger for at least a day, so that a rollover frees nothing.
+bool keeps_open_ledger(const model::Retention& retention, std::int64_t topic_bytes);
+
+// True for the compactor's cursor while its backlog is too small for a compaction to be overdue.
+inline bool awaits_topic_compaction(const model::CursorVerdict& cursor) {
+  return cursor.kind == model::CursorKind::kCompaction && cursor.state == model::State::kOk && !is_notable(cursor) &&
+         (cursor.backlog_entries > 0 || cursor.pinned_bytes > 0);
+}
 
 }  // namespace tidemark::detector

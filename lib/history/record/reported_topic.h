@@ -142,6 +142,7 @@ struct ReportedTopic {
   bool changed = true;                // the topic has changed since its last evaluation
   bool has_delayed_messages = false;  // some subscription had delayed messages in the latest stats
   bool among_largest_topics = false;  // the topic holds a large share of the cluster's acknowledged data
+  bool has_ledger_finding = false;    // the last evaluation found a problem that only an inspection shows
   bool may_need_protection = false;   // a response suggests that cleanup must skip the topic
   bool must_read_consumers = false;   // the configuration names other metadata than when the consumers were read
   FirstReadTracker first_reads;
@@ -201,10 +202,10 @@ struct ReportedTopic {
   // Whether the broker stats show a possible problem, such as a subscription without consumers. The stats and
   // internalStats of such a topic are requested periodically.
   bool looks_unhealthy() const { return schedule.reason > InspectionReason::kLarge; }
-  // Whether the topic keeps so much acknowledged data that the forecast needs its ledgers, even if it looks healthy.
+  // Whether the forecast or a finding needs the topic's ledgers, even if it looks healthy.
   bool is_large() const {
     constexpr std::int64_t kMaxBytesOutsideBacklog = 1LL << 30;
-    return among_largest_topics || storage_bytes - backlog_bytes > kMaxBytesOutsideBacklog;
+    return among_largest_topics || has_ledger_finding || storage_bytes - backlog_bytes > kMaxBytesOutsideBacklog;
   }
   // Whether the topic's size is the only reason to inspect it.
   bool is_only_large() const { return schedule.reason == InspectionReason::kLarge; }

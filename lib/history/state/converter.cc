@@ -87,7 +87,7 @@ class Converter {
     if (in.has_first_ledger_unneeded_since_ms())
       history.first_unneeded_since_ms_ = read_time(in.first_ledger_unneeded_since_ms());
     read(in.oldest_needed_ledger(), history.oldest_needed_ledger);
-    for (const auto& finding : in.findings()) read(finding, history.last_findings.emplace_back());
+    for (const auto& finding : in.findings()) append(finding, history.last_findings);
     for (const state::Topic::LedgerClose& close : in.ledger_closes())
       history.ledger_close_times_.emplace_back(close.ledger_id(), read_time(close.closed_ms()));
     for (const state::LearnedGroup& group : in.learned_groups()) read(group, history.learned_groups.emplace_back());
@@ -191,7 +191,7 @@ class Converter {
     verdict.is_lookalike = in.is_lookalike();
     verdict.protection = from_saved(in.protection());
     if (in.has_annotations()) read(in.annotations(), verdict.annotations.emplace());
-    for (const auto& finding : in.findings()) read(finding, verdict.findings.emplace_back());
+    for (const auto& finding : in.findings()) append(finding, verdict.findings);
   }
 
   static void write(const SubscriptionAnnotations& annotations, state::Annotations& out) {
@@ -204,12 +204,16 @@ class Converter {
   }
 
   void write(const LastFinding& finding, state::Finding& out) const {
-    if (!finding.rule.empty()) out.set_rule(finding.rule);
+    out.set_rule(std::string(name_of(finding.rule)));
     if (finding.severity != model::Severity::kInfo) out.set_severity(to_saved(finding.severity));
     if (finding.since_ms) out.set_since_ms(write_time(*finding.since_ms));
   }
-  void read(const state::Finding& in, LastFinding& finding) const {
-    finding.rule = in.rule();
+  // Skips the finding of a rule that this version does not have.
+  void append(const state::Finding& in, std::vector<LastFinding>& findings) const {
+    const std::optional<model::RuleId> rule = model::parse_rule_name(in.rule());
+    if (!rule) return;
+    LastFinding& finding = findings.emplace_back();
+    finding.rule = *rule;
     finding.severity = from_saved(in.severity());
     if (in.has_since_ms()) finding.since_ms = read_time(in.since_ms());
   }

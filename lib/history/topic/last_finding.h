@@ -1,15 +1,14 @@
 #pragma once
 // The last confirmed finding of a rule for a topic or cursor. It keeps the finding active while data is unavailable.
 
-#include <string>
-
 #include "base/time.h"
+#include "model/rule_id.h"
 #include "model/states.h"
 
 namespace tidemark::history {
 
 struct LastFinding {
-  std::string rule;  // the rule's name, which is stable across Tidemark versions
+  model::RuleId rule = {};  // the state file has its name, which is stable across Tidemark versions
   model::Severity severity = model::Severity::kInfo;
   OptionalTime since_ms;  // when the problem that the rule reports began
 

@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/sorted.h"
 #include "model/topic_folder.h"
 
 namespace tidemark::results {
@@ -22,6 +23,15 @@ bool differs_by_partition(const Subscription& subscription) {
   const auto& partitions = subscription.partitions;
   return partitions.states.intersects(kAbandonedUnusedOrSuspect) &&
          (partitions.count_in_worst_state < partitions.count || !is_reclaimable(subscription));
+}
+
+// Gives the bytes that a partition's cursors hold the cause of their whole subscription.
+void use_causes_of(std::span<const Subscription> subscriptions, const Topic& partition, StoredBytes& stored) {
+  for (const model::CursorVerdict& cursor : partition.cursors) {
+    if (!cursor.held) continue;
+    stored[cursor.cause] -= cursor.held->bytes;
+    stored[find_sorted(subscriptions, cursor.cursor, &Subscription::cursor)->cause] += cursor.held->bytes;
+  }
 }
 
 }  // namespace
@@ -51,9 +61,14 @@ void Builder::add_partitioned_topic(std::span<const std::size_t> partitions, Tot
   StorageOwners owners;
   std::vector<std::string_view> names;
   std::vector<std::string_view> previous_names;
+  std::vector<std::size_t> with_holders;  // the partitions whose bytes get their cause from a subscription
   bool alike = true;
   for (const auto partition : partitions) {
     rows[partition].read_totals(totals, owners, &names);
+    if (rows[partition].flags().has_named_cause) {
+      with_holders.push_back(partition);
+      totals.topics.stored = {};
+    }
     storage_.add_owners(owners, totals.topics.stored);
     of_topic += totals;
     alike = alike && all_healthy_and_connected(totals.subscriptions) &&
@@ -61,21 +76,29 @@ void Builder::add_partitioned_topic(std::span<const std::size_t> partitions, Tot
     names.swap(previous_names);
   }
   const auto topic = model::without_partition(rows[partitions.front()].name());
-  storage_.add_topic(topic, of_topic.topics.stored);
   // A subscription counts once per topic, not once per partition. If all partitions have the same healthy
   // subscriptions, take the counts of one partition. That avoids merging them, which can add 15% to a poll's time.
-  of_topic.subscriptions = alike ? totals.subscriptions : SubscriptionCounts{};
-  if (!alike) {
+  of_topic.subscriptions = totals.subscriptions;
+  if (!alike || !with_holders.empty()) {
+    of_topic.subscriptions = {};
     out_.subscriptions_by_topic({.topic = std::string(topic)}, [&](std::span<const Subscription> subscriptions) {
       // Skip a non-partitioned topic that has the same name as this partitioned topic. It is counted separately.
       if (subscriptions.front().topic == topic) return;
       for (const auto& subscription : subscriptions) of_topic.subscriptions.add(subscription);
+      for (const std::size_t index : with_holders) {
+        const TopicPtr partition = out_.find_topic(rows[index].name());
+        StoredBytes stored = partition->totals.topics.stored;
+        use_causes_of(subscriptions, *partition, stored);
+        storage_.add_owners(partition->owners, stored);
+        of_topic.topics.stored += stored;
+      }
       if (std::ranges::none_of(subscriptions, differs_by_partition)) return;
       of_topic.pinned = {};
       for (const auto partition : partitions)
         of_topic.pinned += PinnedTotals::of_topic(out_.find_topic(rows[partition].name())->cursors, subscriptions);
     });
   }
+  storage_.add_topic(topic, of_topic.topics.stored);
   sum += of_topic;
 }
 

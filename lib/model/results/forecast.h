@@ -13,43 +13,12 @@
 #include <vector>
 
 #include "base/time.h"
+#include "model/cause.h"
 #include "model/states.h"
 
 namespace tidemark::results {
 
 inline constexpr double kUnlimited = std::numeric_limits<double>::infinity();
-
-// Why disk usage grows while the publish rate is constant.
-enum class GrowthCause : std::uint8_t {
-  kPinned,       // old backlogs of inactive or stuck cursors
-  kIdle,         // young backlogs of subscriptions without a consumer, and those of periodic jobs
-  kLagging,      // backlogs of slow consumers, and young ones of stuck consumers
-  kReplication,  // backlogs of geo-replication
-  kRetention,    // acknowledged data under a retention policy
-  kUnexplained,  // measured growth that no topic explains
-};
-inline constexpr std::array kGrowthCauses{GrowthCause::kPinned,    GrowthCause::kIdle,
-                                          GrowthCause::kLagging,   GrowthCause::kReplication,
-                                          GrowthCause::kRetention, GrowthCause::kUnexplained};
-
-// Returns the name used in JSON and metric labels.
-inline std::string_view name_of(GrowthCause cause) {
-  switch (cause) {
-    case GrowthCause::kPinned:
-      return "pinned";
-    case GrowthCause::kIdle:
-      return "idle";
-    case GrowthCause::kLagging:
-      return "lagging";
-    case GrowthCause::kReplication:
-      return "replication";
-    case GrowthCause::kRetention:
-      return "retention";
-    case GrowthCause::kUnexplained:
-      break;
-  }
-  return "unexplained";
-}
 
 // How likely a backlog is to keep growing. A single scan cannot tell a periodic job between two runs from a newly
 // abandoned subscription.
@@ -73,7 +42,6 @@ inline constexpr std::array kScenarios{Scenario::kNone, Scenario::kJobsReturn, S
 // The backlog of one durable cursor. Sizes are logical (one replica).
 struct BacklogProjection {
   std::size_t cursor = 0;  // index in Topic::cursors
-  GrowthCause cause = GrowthCause::kLagging;
   Permanence permanence = Permanence::kLasting;
   double bytes = 0;
   double bytes_per_day = 0;
@@ -122,13 +90,31 @@ struct TopicProjection {
 
 // One contributor to disk growth in a namespace: the backlogs of similarly named subscriptions, or retained data.
 struct GrowthSource {
-  GrowthCause cause = GrowthCause::kRetention;
+  // False for a backlog less than a day old, because a nightly job may consume it.
+  bool is_expected() const { return permanence != Permanence::kSameDay; }
+
+  model::Cause cause = model::Cause::kRetention;
   Permanence permanence = Permanence::kLasting;
   std::string ns;
   std::string group;           // the name or name pattern of the cursors; empty for retained data
   double bytes_per_day = 0;    // the mean of the next ten days, with all copies; negative if data expires
   std::string topic = {};      // set for the retained data of a topic that has its own policy
   double bytes_in_a_year = 0;  // growth of retained data in the next year, capped by its retention policy
+};
+
+// What a user must know about a forecast. A disk has at most one caveat, the first of these that applies.
+enum class Caveat : std::uint8_t {
+  kNone,
+  kOldReading,         // the bookie is unreachable; see Disk::usage_age
+  kHeldAlert,          // see DiskForecast::held_until_ms
+  kEarlierDate,        // under another assumption, the disk fills notably sooner
+  kUnmonitoredTopics,  // the growth of the topics that this instance does not monitor is unknown
+  kUnknownGrowth,      // the growth of Growth::omitted_share is unknown
+  kShortHistory,       // Growth::omitted_share has under a week of known traffic
+  kAssumedSize,        // the date rests on Disk::size_estimated
+  kNearLimitSoon,      // see DiskForecast::near_limit_ms
+  kLargeSwing,         // see DiskForecast::large_swing
+  kFillsAnyway,        // see DiskForecast::optimistic_full_ms
 };
 
 // The expected growth of all monitored topics at their current publish rates. Sizes count all copies.
@@ -140,6 +126,7 @@ struct Growth {
   // The part of `projected_bytes` whose growth has a known end: a limit that is reached within 30 days, or a consumer
   // that is expected to return.
   double limited_bytes = 0;
+  double written_bytes_per_day = 0;    // what is published to the topics of `projected_bytes`
   double unlimited_bytes_per_day = 0;  // the mean growth of the rest of `projected_bytes`
   // `projected_bytes` minus the size at which the growth of `limited_bytes` will end; can be negative. It follows the
   // topics' data, except where the size that a limit allows has changed.
@@ -155,9 +142,10 @@ struct Growth {
   double new_traffic_bytes = 0;  // what those new topics would gain during the whole forecast
   // Estimated bytes by which storage can rise temporarily on the topics that do not grow in the long term.
   double fluctuation_bytes = 0;
-  // A warning for the user that the forecast omits some growth. Empty if it omits little.
-  std::string caveat;
+  Caveat omission = Caveat::kNone;  // why the forecast may omit much growth
+  double omitted_share = 0;         // of the used space, from 0 to 1
 
+  bool is_incomplete() const { return omission != Caveat::kNone; }
   const std::vector<double>& gained_in(Scenario scenario) const {
     return gained_bytes.at(static_cast<std::size_t>(scenario));
   }
@@ -168,7 +156,8 @@ struct Disk {
   std::string bookie;
   std::string dir;
   double usage = 0;
-  double limit = 0;  // the usage above which the directory counts as full
+  double limit = 0;               // the usage above which the directory counts as full
+  bool is_limit_assumed = false;  // the bookie's settings could not be read
   // The rise of `usage` per byte written to the cluster, and its fall per byte deleted from the cluster, counting all
   // replicas. The two differ on a recently added bookie, which receives new data but holds little old data. Both are 0
   // for an index disk or if the disk size is unknown.
@@ -178,8 +167,6 @@ struct Disk {
   // True if `size_bytes` is an estimate. The estimate assumes that the bookie's emptiest disk holds only topic data.
   bool size_estimated = false;
   Duration usage_age{0};  // how long ago `usage` was read; 0 unless the bookie is unreachable and may be running
-  std::optional<double> live_usage = {};  // the part of `usage` that is live ledger data; empty if unknown
-  double compaction_threshold = 0;        // model::Compaction::assumed_major_threshold(); 0 for an index disk
 };
 
 // What an estimate of a disk's fill date assumes. The first four are those of the projection from the topics, and the
@@ -223,6 +210,12 @@ enum class AlertCause : std::uint8_t {
   kHeld,       // the cause has ended, but the space is not back
 };
 
+// Where a bookie stops compacting. Deleted data then stays on the disk, so it grows by all that is written.
+struct CompactionStop {
+  double usage = 0;
+  double written_per_day = 0;  // positive
+};
+
 // When a bookie's disk is expected to be full.
 struct DiskForecast : Disk {
   // True if the disk also stores topics that this instance does not monitor. The monitored topics then give only a
@@ -231,15 +224,19 @@ struct DiskForecast : Disk {
   bool is_read_only = false;  // the bookie's state
   // The growth of the usage over days that is expected to continue. Empty while the history is too short for a trend.
   std::optional<double> trend_per_day = {};
-  std::optional<double> last_day_rise = {};  // the change of the usage in the last day; empty with less history
-  std::optional<double> daily_peak = {};     // see detector::daily_peak()
-  std::vector<Estimate> estimates = {};      // those with a date, earliest first
+  std::optional<CompactionStop> compaction_stop = {};
+  // The mean daily growth until the disk is full, if the last day repeats. Empty with less history.
+  std::optional<double> last_day_rise = {};
+  std::optional<double> daily_peak = {};  // see detector::daily_peak()
+  std::vector<Estimate> estimates = {};   // those with a date, earliest first
 
   // When the disk is forecast to reach its usage limit, by the estimate that outputs show. Empty if there is none.
   OptionalTime full_ms = {};
   Assumption assumption = Assumption::kTrafficRepeats;  // that of `full_ms`
+  // True if the date holds only under its assumption. One about recent backlogs must change it by over a third.
+  bool is_conditional = false;
   // The best-case time at which the disk fills, assuming that recent backlogs stop growing. Set only if this time is
-  // within 30 days and `full_ms` assumes that those backlogs keep growing.
+  // within 30 days and `full_ms` is conditional on those backlogs.
   OptionalTime optimistic_full_ms = {};
   // When the disk comes within detector::kNearLimitMargin of its limit. Set only if that is soon, but there is no
   // warning.
@@ -253,6 +250,7 @@ struct DiskForecast : Disk {
   AlertCause cause = AlertCause::kEstimate;
   OptionalTime alert_since_ms = {};  // since when the severity has been at least a warning
   OptionalTime held_until_ms = {};   // set for AlertCause::kHeld
+  Caveat caveat = Caveat::kNone;
 
   // True if the growth of the unmonitored topics is unknown, because the disk's usage history is too short.
   bool lacks_trend() const { return has_unmonitored_topics && !trend_per_day; }
@@ -268,7 +266,7 @@ struct DiskForecast : Disk {
 // Rates are fractions of their total size per day.
 struct ExtraGrowth {
   std::optional<double> usage_per_day;  // over the last days; empty while the history is too short for a trend
-  double lasting_usage_per_day = 0;     // what has lasted for half of detect.disk_window
+  double lasting_usage_per_day = 0;     // what has lasted for a week
   // `usage_per_day` in bytes. Empty if no disk size is known, or if unmonitored topics may explain the growth.
   std::optional<double> unexplained_bytes_per_day;
 };

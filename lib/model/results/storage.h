@@ -7,64 +7,53 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
+
+#include "model/cause.h"
 
 namespace tidemark::results {
 
-// Why a topic's data is still on the bookies. Every byte has one cause. A topic's whole backlog gets one of the first
-// four causes, depending on its slowest cursor. The other causes are for data that all cursors have acknowledged.
-enum class StorageCause : std::uint8_t {
-  kPinned,
-  kIdle,
-  kLagging,
-  kReplication,
-  kRetention,
-  kOpenLedger,
-  kPartialLedger,
-  kAwaitingTrim,
-  kCompacted,
-  kUnknown,
-};
-
-inline constexpr std::array kBacklogCauses{StorageCause::kPinned, StorageCause::kIdle, StorageCause::kLagging,
-                                           StorageCause::kReplication};
-
-struct StorageCauseDescriptor {
-  StorageCause cause;
-  std::string_view name;  // used in JSON and metric labels
-};
-
-inline constexpr std::array<StorageCauseDescriptor, 10> kStorageCauses{{
-    {StorageCause::kPinned, "pinned"},
-    {StorageCause::kIdle, "idle"},
-    {StorageCause::kLagging, "lagging"},
-    {StorageCause::kReplication, "replication"},
-    {StorageCause::kRetention, "retention"},
-    {StorageCause::kOpenLedger, "open_ledger"},
-    {StorageCause::kPartialLedger, "partial_ledger"},
-    {StorageCause::kAwaitingTrim, "awaiting_trim"},
-    {StorageCause::kCompacted, "compacted"},
-    {StorageCause::kUnknown, "unknown"},
-}};
-
-inline const StorageCauseDescriptor& descriptor_of(StorageCause cause) {
-  return kStorageCauses.at(static_cast<std::size_t>(cause));
-}
-
-// Topic data on the bookies, counting one copy. Ledgers in tiered storage are left out.
+// Topic data on the bookies, counting one copy. Every byte has one cause. Ledgers in tiered storage are left out.
 struct StoredBytes {
-  std::array<std::int64_t, kStorageCauses.size()> by_cause{};
+  std::array<std::int64_t, model::kTopicCauseCount> by_cause{};
   // The part of total() whose cause is estimated from broker statistics and policies, without the topic's ledger list.
   std::int64_t estimated = 0;
 
-  std::int64_t& operator[](StorageCause cause) { return by_cause[static_cast<std::size_t>(cause)]; }
-  std::int64_t operator[](StorageCause cause) const { return by_cause[static_cast<std::size_t>(cause)]; }
+  std::int64_t& operator[](model::Cause cause) { return by_cause[static_cast<std::size_t>(cause)]; }
+  std::int64_t operator[](model::Cause cause) const { return by_cause[static_cast<std::size_t>(cause)]; }
   std::int64_t total() const;
-  // Returns the bytes that are still stored although all cursors have acknowledged them.
-  std::int64_t acknowledged() const;
-  // Returns the cause with the most bytes. Among equals, returns the first.
-  StorageCause largest_cause() const;
+  std::int64_t backlog() const;   // see model::is_backlog()
+  std::int64_t retained() const;  // what a retention policy keeps
+  // Adds up the causes by model::CauseDescriptor::size_name. Has every name of topic data, also without bytes.
+  std::vector<std::pair<std::string_view, std::int64_t>> by_size_name() const;
+  // Adds up the causes by category, largest first. Leaves out empty categories.
+  std::vector<std::pair<model::Category, std::int64_t>> by_category() const;
   StoredBytes& operator+=(const StoredBytes& other);
+};
+
+// Used disk space that is in no topic's size.
+struct OutsideBytes {
+  model::Cause cause = model::Cause::kOtherFiles;
+  std::string bookie = {};  // empty if the data is on any bookie
+  std::string topic = {};   // for Cause::kMarkedOffloaded, the topic with the most such ledgers
+  std::int64_t disk_bytes = 0;
+  double disk_bytes_per_day = 0;
+  bool is_reported = false;  // a rule has a finding about this data
+};
+
+// A sentence that says which part of the storage could not be measured, and why.
+struct StorageNote {
+  enum Kind : std::uint8_t {
+    kOutage,
+    kScope,      // see model::Snapshot::scope_notes
+    kNoDisks,    // why Storage::disks is empty
+    kRemainder,  // may explain a large DiskUse::remainder_bytes
+    kOther,
+  };
+
+  std::string text;
+  Kind kind = kOther;
 };
 
 // The bytes stored by one topic, namespace or owning team. A partitioned topic counts as one topic.
@@ -122,6 +111,9 @@ struct Storage {
     return {bytes, !may_omit_topics() && unmeasured_last_ledgers == 0};
   }
 
+  // Adds up the rows of `outside_topics` that have this cause.
+  std::int64_t outside_bytes(model::Cause cause) const;
+
   StoredBytes stored;  // the data of all monitored topics
   // The number of topics and partitions whose size is unknown. `stored` omits them or uses an earlier poll's size.
   std::int64_t unmeasured_topics = 0;
@@ -136,19 +128,16 @@ struct Storage {
   std::vector<StorageShare> namespaces;
   std::vector<StorageShare> owners;
   std::vector<StorageShare> largest_topics;
-  std::optional<DiskUse> disks;  // empty if disk usage cannot be compared with topic sizes; see `why_no_disks`
+  std::optional<DiskUse> disks;  // empty if disk usage cannot be compared with topic sizes
   // Set instead of `disks` if the disks also store topics that this instance does not monitor. Those topics end up in
   // `remainder_bytes`, which no rule or advice may take for other files. The values are therefore only exported to
   // Prometheus.
   std::optional<DiskUse> shared_disks;
   // Set instead of `disks` if a disk size is unknown. Its capacity, used space and remainder are too rough to be shown.
   std::optional<DiskUse> disks_of_unknown_size;
-  // One sentence for each part of the storage that could not be measured, with the reason.
-  std::vector<std::string> missing_data_notes;
-  // Notes for the operator that may explain a large amount of unaccounted disk space (DiskUse::remainder_bytes). They
-  // are a subset of `missing_data_notes`.
-  std::vector<std::string> remainder_notes;
-  std::string why_no_disks;  // the sentence of `missing_data_notes` that says why `disks` is empty
+  // Divides the parts of known_disk_use() that are in no topic. Without it, has only what the findings report.
+  std::vector<OutsideBytes> outside_topics;
+  std::vector<StorageNote> notes;
 };
 
 }  // namespace tidemark::results

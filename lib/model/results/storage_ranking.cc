@@ -19,8 +19,9 @@ void StorageRanking::add_owners(const StorageOwners& owners, const StoredBytes& 
   auto& of_topic = owners_[owners.acknowledged];
   of_topic += stored;
   if (owners.backlog == owners.acknowledged) return;
-  for (const auto cause : kBacklogCauses) {
-    if (stored[cause] == 0) continue;
+  for (const model::CauseDescriptor& descriptor : model::kCauses) {
+    const model::Cause cause = descriptor.cause;
+    if (!is_backlog(cause) || stored[cause] == 0) continue;
     of_topic[cause] -= stored[cause];
     owners_[owners.backlog][cause] += stored[cause];
   }

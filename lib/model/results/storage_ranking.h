@@ -21,7 +21,7 @@ class StorageRanking {
   void add_owners(const StorageOwners& owners, const StoredBytes& stored);
   // Adds the topic to the ranking if it is among the largest. Call once per topic, with the sum of its partitions.
   void add_topic(std::string_view name, const StoredBytes& stored);
-  // Returns all of Storage except `disks` and `missing_data_notes`. The totals of `evaluation` must be complete.
+  // Returns all of Storage except the disks and the notes. The totals of `evaluation` must be complete.
   Storage finish(const Evaluation& evaluation) &&;
 
  private:

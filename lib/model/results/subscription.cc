@@ -51,6 +51,12 @@ void add_partition(Subscription& to, const model::CursorVerdict& other) {
         &Verdict::reclaimable_bytes, &Verdict::topic_reclaimable_bytes, &Verdict::growth_bytes_per_day}) {
     to.*member = plus(to.*member, other.*member);
   }
+  if (other.held) {
+    const model::HeldBytes own = to.held.value_or(model::HeldBytes{});
+    to.held = model::HeldBytes{own.bytes + other.held->bytes, own.disk_bytes + other.held->disk_bytes,
+                               own.disk_bytes_per_day + other.held->disk_bytes_per_day};
+  }
+  if (!names_cursor(to.cause) && names_cursor(other.cause)) to.cause = other.cause;
   if (other.consumers) to.consumers = to.consumers.value_or(0) + *other.consumers;
   if (other.load) {
     model::SubscriptionLoad sum = to.load.value_or(model::SubscriptionLoad{});
@@ -81,6 +87,18 @@ void add_partition(Subscription& to, const model::CursorVerdict& other) {
   to.consumer_gone = to.consumer_gone && other.consumer_gone;
   to.reconnect_wait_end_ms = later_of(to.reconnect_wait_end_ms, other.reconnect_wait_end_ms);
   to.stale = to.stale || other.stale;
+}
+
+// Returns the cause of the worst partition, unless another partition contradicts it.
+model::Cause cause_on_all_partitions(const Subscription& merged) {
+  using model::Cause;
+  if (!names_cursor(merged.cause) || category_of(merged.cause) == model::Category::kKept) return merged.cause;
+  if (is_silenced_or_protected(merged)) return Cause::kKept;
+  if (!is_consumerless(last_known_state(merged))) return merged.cause;
+  if (merged.connection == model::Connection::kConnected) return Cause::kPartlyConsumed;
+  if (merged.cause != Cause::kLeak && merged.cause != Cause::kReconnecting) return merged.cause;
+  if (!is_reclaimable(merged)) return Cause::kIdle;
+  return is_plannable(merged) ? Cause::kLeak : Cause::kReconnecting;
 }
 
 }  // namespace
@@ -133,6 +151,7 @@ void PartitionMerger::add(const model::CursorVerdict& partition) {
   partitions.states.add(state);
   if (state != model::State::kOk && (!partition.pinned_bytes || !partition.backlog_entries)) partitions.unsized = true;
   merged.partitions = partitions;
+  if (partitions.count > 1) merged.cause = cause_on_all_partitions(merged);
 }
 
 bool Filter::matches_topic(std::string_view topic_name) const {
@@ -148,7 +167,8 @@ bool Filter::matches_names(std::string_view topic_name, std::string_view cursor)
 }
 
 bool Filter::matches(const model::CursorVerdict& verdict) const {
-  return (!notable || is_notable(verdict)) && (states.empty() || states.contains(last_known_state(verdict))) &&
+  return (!notable || is_notable(verdict)) && (!has_named_cause || names_cursor(verdict.cause)) &&
+         (states.empty() || states.contains(last_known_state(verdict))) &&
          (partition_states.empty() || partition_states.intersects(verdict.partitions.states)) &&
          is_unset_or_equal(owner, verdict.owner.value_or("")) &&
          (group.empty() || model::is_group_named(group, verdict.cursor, group_of(verdict))) &&

@@ -17,6 +17,7 @@ namespace tidemark::results {
 //   - Consumers, entries and bytes are sums over all partitions. Sums leave out unknown values.
 //   - It has a `silence` or `protection` if any partition has one, because cleanup removes all partitions or none.
 //   - It has a `tie` if, on any partition, another cursor needs the ledgers that it would free.
+//   - Its `cause` considers all partitions, because a subscription is repaired or removed as a whole.
 //   - Its `group` and `origin` are those of the partition that shows the most of its use.
 using Subscription = model::CursorVerdict;
 
@@ -64,8 +65,9 @@ struct Filter {
   model::StateSet states = {};            // compared with last_known_state()
   model::StateSet partition_states = {};  // selects subscriptions that are in one of these states on any partition
   std::string owner = {};
-  std::string group = {};  // a group name such as "web-*"; see model::is_group_named()
-  bool notable = false;    // selects only the cursors that appear in reports; see model::is_notable()
+  std::string group = {};        // a group name such as "web-*"; see model::is_group_named()
+  bool notable = false;          // selects only the cursors that appear in reports; see model::is_notable()
+  bool has_named_cause = false;  // selects only the cursors for whose cause model::names_cursor() is true
 };
 
 // Returns a filter for the cursors whose state is reported as a finding, such as `abandoned` or `stalled`.

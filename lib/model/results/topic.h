@@ -44,6 +44,7 @@ struct TopicFlags {
 
   model::StateSet states;                 // the last_known_state() of each cursor
   bool notable = false;                   // a cursor appears in reports; see model::is_notable()
+  bool has_named_cause = false;           // see model::names_cursor()
   bool restored_from_prometheus = false;  // see model::CursorVerdict
   bool has_projection = false;
   bool has_projected_backlog = false;

@@ -4,6 +4,7 @@
 #include <boost/pfr/core.hpp>
 #include <numeric>
 
+#include "base/rounded.h"
 #include "base/sorted.h"
 
 namespace tidemark::results {
@@ -30,6 +31,16 @@ bool lacks_consumer(const CursorVerdict& subscription) {
 
 bool could_be_removed(const CursorVerdict& subscription) {
   return lacks_consumer(subscription) && !is_silenced_or_protected(subscription);
+}
+
+std::int64_t TopicTotals::disk_bytes(model::Cause cause) const {
+  return cause == model::Cause::kCompacted ? stored[cause] + extra_compacted_bytes : disk_bytes_of(stored[cause]);
+}
+
+std::int64_t TopicTotals::disk_bytes_of(std::int64_t bytes) const {
+  const std::int64_t ledger_bytes = std::max<std::int64_t>(1, stored.total() - stored[model::Cause::kCompacted]);
+  const double share = static_cast<double>(bytes) / static_cast<double>(ledger_bytes);
+  return bytes + rounded(share * static_cast<double>(extra_copies_bytes - extra_compacted_bytes));
 }
 
 double TopicTotals::disk_bytes_per_stored_byte() const {

@@ -31,8 +31,10 @@ bool could_be_removed(const model::CursorVerdict& subscription);
 struct TopicTotals {
   // Returns the topics' size on the bookies' disks, counting all replicas and their entry headers.
   std::int64_t disk_bytes() const { return stored.total() + extra_copies_bytes; }
-  // Returns the part of disk_bytes() that is kept for `cause`.
-  std::int64_t disk_bytes(StorageCause cause) const { return stored[cause] + extra_bytes_by_cause[cause]; }
+  // Returns the part of disk_bytes() that is kept for `cause`. For a sum of topics, it assumes their mean copies.
+  std::int64_t disk_bytes(model::Cause cause) const;
+  // Returns the disk space of `bytes` in the topics' own ledgers, which leaves out the compacted ledger.
+  std::int64_t disk_bytes_of(std::int64_t bytes) const;
   // Returns the mean disk space for one byte of `stored`, or 1 if nothing is stored.
   double disk_bytes_per_stored_byte() const;
 
@@ -54,7 +56,7 @@ struct TopicTotals {
   StoredBytes stored;
   // The disk space beyond `stored`: the other copies, and the entry headers of all copies.
   std::int64_t extra_copies_bytes = 0;
-  StoredBytes extra_bytes_by_cause;  // adds up to `extra_copies_bytes`, apart from rounding
+  std::int64_t extra_compacted_bytes = 0;  // the part of `extra_copies_bytes` for the compacted ledger
   // The most disk space that headers can take in data whose number of entries is unknown. disk_bytes() omits it.
   std::int64_t max_uncounted_header_bytes = 0;
 

@@ -242,7 +242,6 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   // the process has ended.
   if (!exchange.timed_out) bookie.blocked_by_store_query = false;
   before.refuses_connection = exchange.error.find(std::generic_category().message(ECONNREFUSED)) != std::string::npos;
-  before.times_out = exchange.timed_out;
   if (exchange.status != 200) {
     before.reachable = false;
     before.problem = describe_metrics_failure(exchange);
@@ -269,6 +268,7 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   view.name = exchange.name;
   view.reachable = any_responded_ = true;
   view.read_ms = now_;
+  view.has_settings = before.has_settings;
   view.usage_threshold = before.usage_threshold;
   view.when_full = before.when_full;
   view.compaction = before.compaction;
@@ -287,6 +287,7 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
 Result<void> Bookies::ingest_configuration(Bookie& bookie, const model::Exchange& exchange) {
   const auto decoded = bookie::decode_configuration(exchange.body);
   if (!decoded) return decoded.error();
+  bookie.view.has_settings = true;
   bookie.view.usage_threshold = decoded->disk_usage_threshold;
   bookie.view.when_full = {decoded->read_only_on_any_disk, decoded->read_only_mode, decoded->disk_usage_lwm_threshold};
   bookie.view.compaction.suspension_usage_ratio = decoded->disk_usage_warn_threshold;
@@ -356,6 +357,8 @@ model::BookieView Bookies::build_bookie_view(const Bookie& bookie) const {
     view.status = kUnregistered;
     view.status_since_ms = missing_since;
   }
+  view.is_listed_as_writable =
+      !view.reachable && registrations_.is_writable(view.name, now_) && is_only_bookie_on_host(view.name);
   if (!bookie.info) return view;
   view.capacity_bytes = bookie.info->total_bytes;
   if (bookie.info_ms == now_) view.free_bytes = bookie.info->free_bytes;

@@ -41,6 +41,12 @@ void BookieRegistrations::mark_registered(std::string_view name) {
   missing_since_by_host_.erase(std::string(host_without_port(name)));
 }
 
+bool BookieRegistrations::is_writable(std::string_view name, TimeMs now) const {
+  const auto writable = hosts_.find(false);
+  if (lists_read_ms_ != now || writable == hosts_.end()) return false;
+  return writable->second.contains(std::string(host_without_port(name)));
+}
+
 OptionalTime BookieRegistrations::missing_since_ms(std::string_view name) const {
   const auto found = missing_since_by_host_.find(host_without_port(name));
   return found == missing_since_by_host_.end() ? std::nullopt : OptionalTime(found->second);

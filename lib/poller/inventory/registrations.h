@@ -30,6 +30,8 @@ class BookieRegistrations {
   // When a known bookie disappeared from the bookie lists, or nullopt if it is not known to be missing.
   OptionalTime missing_since_ms(std::string_view name) const;
 
+  // True if the list of writable bookies was read in the poll at `now`, and has the bookie's host.
+  bool is_writable(std::string_view name, TimeMs now) const;
   // How many bookies the last complete pair of lists had, or nullopt if none was read.
   std::optional<std::size_t> registered_count() const { return registered_count_; }
 

@@ -192,7 +192,7 @@ void add_cursors(JsonStream& stream, results::CursorReader reader, std::function
 
 void write_bytes_by_cause(JsonWriter& json, const results::StoredBytes& stored) {
   json.object("by_cause", [&] {
-    for (const auto& cause : results::kStorageCauses) json.member(cause.name, stored[cause.cause]);
+    for (const auto& [name, bytes] : stored.by_size_name()) json.member(name, bytes);
   });
   json.member("estimated_bytes", stored.estimated);
 }
@@ -202,6 +202,11 @@ void write_storage_ranking(JsonWriter& json, std::string_view name, const std::v
     json.member("name", formats::or_null(share.name));
     json.member("topic_bytes", share.stored.total());
     write_bytes_by_cause(json, share.stored);
+    json.objects("bars", share.stored.by_category(), [&](const auto& bar) {
+      json.member("label", descriptor_of(bar.first).label);
+      json.member("needs_attention", descriptor_of(bar.first).needs_attention);
+      json.member("bytes", bar.second);
+    });
   });
 }
 
@@ -231,12 +236,12 @@ void write_storage(JsonWriter& json, const results::Evaluation& evaluation) {
     write_storage_ranking(json, "namespaces", storage.namespaces);
     write_storage_ranking(json, "owners", storage.owners);
     write_storage_ranking(json, "largest_topics", storage.largest_topics);
-    json.values("not_seen", storage.missing_data_notes);
+    json.values("not_seen", storage.notes | std::views::transform(&results::StorageNote::text));
   });
 }
 
 void write_finding_members(JsonWriter& json, const model::Finding& finding, std::string_view cursor_key) {
-  json.member("rule", finding.rule);
+  json.member("rule", finding.rule_name());
   json.member("level", model::name_of(finding.level));
   json.member("severity", model::name_of(finding.severity));
   json.member("topic", finding.topic);

@@ -58,7 +58,8 @@ std::string findings_section(const results::Evaluation& evaluation, const TableO
   std::vector<TableRow> rows;
   for (const model::Finding* finding : findings) {
     const std::string severity(model::name_of(finding->severity));
-    rows.push_back({finding->rule, finding->severity, {finding->subject}, {severity}, {finding->summary}});
+    rows.push_back(
+        {std::string(finding->rule_name()), finding->severity, {finding->subject}, {severity}, {finding->summary}});
   }
   const TableHeader header{"RULE", {"SUBJECT"}, {"SEVERITY"}};
   return format_heading("Other findings", options) + render_table(header, rows, options.width, options.color);

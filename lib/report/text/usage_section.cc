@@ -32,7 +32,8 @@ std::string bars_text(const advice::DiskUsage& usage, const TableOptions& option
     if (fits && length > 0) {
       std::string blocks;
       for (std::int64_t i = 0; i < length; ++i) blocks += "\u2588";
-      const model::Severity tone = needs_attention(bar.category) ? model::Severity::kWarning : model::Severity::kInfo;
+      const model::Severity tone =
+          descriptor_of(bar.category).needs_attention ? model::Severity::kWarning : model::Severity::kInfo;
       text += "  " + styled(blocks, color_of(tone), options);
     }
     text += "\n";
@@ -52,7 +53,7 @@ std::string largest_rows_table(const advice::DiskUsage& usage, const TableOption
   std::vector<TableRow> rows;
   for (const advice::Usage* one : largest) {
     TableRow& row = rows.emplace_back();
-    row.head = descriptor_of(one->cause).name;
+    row.head = descriptor_of(one->cause).step_name;
     row.names = {one->object};
     row.values = {advice::share_text(one->size.disk_bytes, usage.total_disk_bytes)};
   }
@@ -65,7 +66,7 @@ std::string storage_ranking_text(std::string_view noun, const std::vector<result
   std::string text = format_paragraph(fmt::format("Largest {}:", noun), options);
   for (const auto& [name, stored] : shares) {
     const std::string item = fmt::format("{} {} ({})", name.empty() ? "unknown" : name, format_bytes(stored.total()),
-                                         descriptor_of(stored.largest_cause()).name);
+                                         descriptor_of(stored.by_category().front().first).label);
     text += format_paragraph(item, options, 2);
   }
   return text;
@@ -93,17 +94,16 @@ std::vector<std::string> caveats_of(const advice::Situation& situation, const Ta
   const results::Evaluation& evaluation = situation.evaluation;
   const results::Storage& storage = evaluation.storage;
   const auto matters = [&](std::int64_t bytes, std::int64_t total) { return bytes > (options.all ? 0 : total / 5); };
-  std::vector<std::string> sentences = storage.missing_data_notes;
-  // Leave out the sentences that the report's headline already shows.
-  if (evaluation.outage) std::erase(sentences, evaluation.outage->cause);
-  for (const std::string& note : situation.snapshot.scope_notes) std::erase(sentences, note);
-  if (evaluation.disks.empty()) std::erase(sentences, storage.why_no_disks);
-
   const results::DiskUse disks = storage.disks.value_or(results::DiskUse{});
   const std::int64_t remainder = disks.remainder_bytes.value_or(disks.used_bytes);
   const std::int64_t outside_topics = remainder + disks.unreferenced_bytes.value_or(0);
-  if (!options.all && storage.disks && !matters(outside_topics, disks.used_bytes)) {
-    for (const std::string& note : storage.remainder_notes) std::erase(sentences, note);
+  const bool remainder_matters = options.all || !storage.disks || matters(outside_topics, disks.used_bytes);
+
+  std::vector<std::string> sentences;
+  for (const auto& [text, kind] : storage.notes) {
+    using enum results::StorageNote::Kind;
+    const bool is_in_headline = kind == kOutage || kind == kScope || (kind == kNoDisks && evaluation.disks.empty());
+    if (!is_in_headline && (kind != kRemainder || remainder_matters)) sentences.push_back(text);
   }
   if (matters(storage.stored.estimated, storage.stored.total())) {
     const std::string share = advice::share_text(storage.stored.estimated, storage.stored.total());

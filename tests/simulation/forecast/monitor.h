@@ -39,8 +39,11 @@ class Monitor {
     const bool reads_topics = !snapshot_ || at - topics_read_ms_ >= kTopicReadInterval;
     if (reads_topics) topics_read_ms_ = at;
     auto snapshot = source_->poll_with_bookies(at, reads_topics);
-    const detector::EvaluateOptions options{.previous_snapshot = snapshot_.get(),
-                                            .cluster_rule_prefix = traces_ ? "disk_" : "disk_full_forecast"};
+    const detector::EvaluateOptions options{
+        .previous_snapshot = snapshot_.get(),
+        .only_cluster_rules = traces_
+                                  ? std::vector{model::RuleId::kDiskFullForecast, model::RuleId::kDiskGrowthFlatTraffic}
+                                  : std::vector{model::RuleId::kDiskFullForecast}};
     history::History& history = source_->history();
     const results::Evaluation evaluation =
         detector::evaluate(*snapshot, source_->inventory().topics(), history, patterns_, thresholds_, options);

@@ -61,7 +61,7 @@ inline std::vector<std::string> sentences_of(const results::Evaluation& evaluati
     sentences.push_back(
         fmt::format("{} {} {}: {}", model::name_of(finding.severity), finding.rule, finding.subject, finding.summary));
   }
-  if (!evaluation.growth.caveat.empty()) sentences.push_back("caveat: " + evaluation.growth.caveat);
+  if (evaluation.growth.is_incomplete()) sentences.push_back("caveat: " + evaluation.growth.caveat);
   std::string growth = "growth per day:";
   for (const auto& source : evaluation.growth.sources) {
     growth += fmt::format(" {} {} {}/{:d} {:.1f} GB;", source.ns, source.group, name_of(source.cause),

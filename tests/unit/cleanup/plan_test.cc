@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "cleanup/disk_estimate.h"
 #include "cleanup/expiration_advice.h"
 #include "cleanup/plan_formats.h"
 #include "cleanup/plan_groups.h"
@@ -165,9 +164,9 @@ TEST_CASE("the plan estimates disk usage after a removal by dividing the freed b
 
 TEST_CASE("disk usage after a removal is not estimated if the freed bytes are unknown") {
   const results::Disk disk{.bookie = "bookie-1", .usage = 0.8, .usage_per_old_byte = 0.001};
-  CHECK(contains(disk_estimate_text(disk, FreedStorage{}), "would leave"));
-  CHECK(contains(disk_estimate_text(disk, kUnknownSize), "80% full"));
-  CHECK_FALSE(contains(disk_estimate_text(disk, kUnknownSize), "would leave"));
+  CHECK(contains(disk_estimate_text(disk, detector::FreedStorage{}), "would leave"));
+  CHECK(contains(disk_estimate_text(disk, detector::kUnknownSize), "80% full"));
+  CHECK_FALSE(contains(disk_estimate_text(disk, detector::kUnknownSize), "would leave"));
 }
 
 TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
@@ -176,7 +175,7 @@ TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
   live.mark_delete.reset();
   cluster.topic(kTopic, {leftover(kTopic, "gone", /*entry=*/3), live});
   const auto plan = cluster.plan();
-  CHECK(plan.frees() == kUnknownSize);
+  CHECK(plan.frees() == detector::kUnknownSize);
   CHECK(contains(plan_yaml(plan), "frees_bytes: null"));
   CHECK(contains(plan_yaml(plan), "would free an unknown number of bytes"));
 }
@@ -364,7 +363,7 @@ TEST_CASE("data in tiered storage is reported separately") {
   CHECK(contains(plan_json(plan), R"("frees_bytes":300,"frees_bookie_bytes":200,"frees_offloaded_bytes":100)"));
   CHECK(contains(plan_yaml(plan), "deletes data from tiered storage."));
   CHECK(parse_plan(plan_yaml(plan), "plan").value().frees() ==
-        FreedStorage{.bytes = 300, .offloaded_bytes = 100, .known = true});
+        detector::FreedStorage{.bytes = 300, .offloaded_bytes = 100, .known = true});
 }
 
 TEST_CASE("untrusted text cannot add lines to a plan, and names survive a round trip") {

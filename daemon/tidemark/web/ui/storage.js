@@ -3,25 +3,13 @@ import { card, empty, muted, name, namespaceLink, prose, topicLink } from "./com
 import { el } from "./dom.js";
 import * as format from "./format.js";
 
-// [field of by_cause, label, tone]
-const CAUSES = [
-  ["pinned", "Abandoned or stuck cursors", "warning"],
-  ["idle", "Idle and suspect subscriptions", "idle"],
-  ["lagging", "Backlog of consumers or internal cursors", "info"],
-  ["replication", "Geo-replication backlog", "offloaded"],
-  ["retention", "Kept by a retention policy", "retained"],
-  ["open_ledger", "Acknowledged, in open ledgers", "open-ledger"],
-  ["partial_ledger", "Acknowledged, shares a ledger with a backlog", "partial-ledger"],
-  ["awaiting_trim", "Acknowledged, not yet deleted", "awaiting-trim"],
-  ["compacted", "Compacted ledgers", "retained.striped"],
-  ["unknown", "Unknown cause", "neutral.striped"],
-];
-
-/** Returns the causes that hold data, largest first. */
-const causesOf = ({ by_cause: sizes }) =>
-  CAUSES.map(([key, label, tone]) => ({ label, tone, bytes: sizes[key] }))
-    .filter(({ bytes }) => bytes > 0)
-    .sort((a, b) => b.bytes - a.bytes);
+/** Returns the segments of a namespace's, owner's or topic's bar, largest first. */
+const segmentsOf = ({ bars }) =>
+  bars.map(({ label, bytes, needs_attention: needsAttention }, index) => ({
+    label,
+    bytes,
+    tone: needsAttention ? "warning" : ["info", "neutral"][index % 2],
+  }));
 
 /** A size and its share of `total`, above a bar with one segment for each of `parts`. A null size is unknown. */
 function sizeRow(title, bytes, total, parts, note) {
@@ -101,7 +89,7 @@ export function usageCard({ bars, covers_disks: coversDisks }) {
 export function shareCards(storage, rows) {
   function shareCard(title, shares, showName) {
     const row = (share) => {
-      const causes = causesOf(share);
+      const causes = segmentsOf(share);
       const largest = `${causes[0].label}: ${format.percent(causes[0].bytes / share.topic_bytes, 0)}`;
       return sizeRow(showName(share.name), share.topic_bytes, storage.topic_bytes, causes, [
         largest,

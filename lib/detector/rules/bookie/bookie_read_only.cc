@@ -42,8 +42,8 @@ std::string summarize_read_only_bookie(const model::BookieView& bookie, const re
   const auto percent = *usage * kPercent;
   if (!has_space_to_be_writable(bookie, disks))
     return fmt::format("Bookie is read-only. Its fullest ledger disk is {:.1f}% full.", percent);
-  return fmt::format("Bookie is still read-only although disk usage ({:.1f}%) is below its limit of {:.0f}%.", percent,
-                     disks.limit * kPercent);
+  return fmt::format("Bookie is still read-only although disk usage ({:.1f}%) is below its limit of {}.", percent,
+                     limit_text(disks.limit, is_limit_assumed(bookie)));
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
@@ -73,7 +73,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "bookie_read_only",
+    .id = model::RuleId::kBookieReadOnly,
     .level = model::Level::kBookie,
     .severity = model::Severity::kCritical,
     .description = "A bookie is read-only. It is a warning if it has ample space, and enough others are writable.",

@@ -20,7 +20,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "bookie_unregistered",
+    .id = model::RuleId::kBookieUnregistered,
     .level = model::Level::kBookie,
     .severity = model::Severity::kCritical,
     .description = "A bookie is not registered in the metadata store, so clients cannot use it.",

@@ -128,6 +128,7 @@ void report_orphans(const ClusterContext& c, Orphans orphans, RuleOutput& out) {
   auto& finding = out.add(c.snapshot.cluster);
   finding.summary = summarize_orphans(orphans.size(), sums);
   finding.bytes = sums.physical_bytes;
+  finding.stored_as = model::Cause::kOrphans;
   const bool only_schemas = sums.count_ledgers_with(LedgerUse::kSchema) == std::ssize(orphans);
   if (only_schemas && sums.physical_bytes < kHarmlessSchemaBytes) finding.severity = model::Severity::kInfo;
   finding.details = {{"ledgers", static_cast<std::int64_t>(orphans.size())},
@@ -149,29 +150,33 @@ void report_orphans(const ClusterContext& c, Orphans orphans, RuleOutput& out) {
   if (confirmed) {
     finding.details.emplace_back("scanned_before_ms", before->at_ms);
   } else {
-    finding.cause = "unconfirmed";
-    finding.details.emplace_back("cause", finding.cause);
+    finding.cause = model::FindingCause::kUnconfirmed;
+    finding.details.emplace_back("cause", name_of(finding.cause));
     finding.summary += " This is unconfirmed until a second ledger list, an hour later, agrees.";
   }
 }
 
 // A possible reason why the bookies hold live data that belongs to no topic.
 struct Cause {
-  std::string_view name;
+  model::FindingCause kind;
+  model::Cause stored_as;
   std::string_view text;
 };
 
 constexpr Cause kNotGarbageCollected{
-    "uncollected",
+    model::FindingCause::kUncollected, model::Cause::kUncollected,
     "It may be newly deleted data or orphan ledgers. Force a compaction, or scan with --set "
     "poll.ledger_list_interval=1h."};
 constexpr Cause kLedgerListNotFetched{
-    "unlisted", "To tell orphan ledgers from newly deleted data, scan with --set poll.ledger_list_interval=1h."};
+    model::FindingCause::kUnlisted, model::Cause::kUnreferenced,
+    "To tell orphan ledgers from newly deleted data, scan with --set poll.ledger_list_interval=1h."};
 constexpr Cause kNoMatchingOrphans{
-    "uncollected",
+    model::FindingCause::kUncollected, model::Cause::kUncollected,
     "The ledger list has no orphans of that size, so it is probably newly deleted data. Force a compaction."};
-constexpr Cause kUnattributed{"unattributed",
+constexpr Cause kUnattributed{model::FindingCause::kUnattributed, model::Cause::kOrphans,
                               "Its ledgers are less than a day old, or their owner is unknown. Do not delete them."};
+constexpr Cause kOffloaded{model::FindingCause::kOffloaded, model::Cause::kMarkedOffloaded,
+                           "Check that offloading works, and do not delete them."};
 
 // True if `bytes` of disk space are enough for a finding.
 bool is_worth_reporting(const ClusterContext& c, std::int64_t bytes) {
@@ -187,15 +192,16 @@ std::string share_of_data_text(const ClusterContext& c, std::int64_t bytes) {
 }
 
 // Adds a finding, without a summary, for `bytes` of disk space that no topic's size includes.
-model::Finding& add_unreferenced(const ClusterContext& c, std::string_view cause, std::int64_t bytes, RuleOutput& out) {
+model::Finding& add_unreferenced(const ClusterContext& c, const Cause& cause, std::int64_t bytes, RuleOutput& out) {
   const results::Storage& storage = c.evaluation.storage;
   model::Finding& finding = out.add(c.snapshot.cluster);
   // The seemingly unreferenced bytes may be in the last ledgers of unloaded topics, whose sizes are unknown.
   const bool all_measured = storage.unmeasured_last_ledgers == 0;
   if (!all_measured || bytes < storage.known_disk_use().used_bytes / 2) finding.severity = model::Severity::kInfo;
-  finding.cause = cause;
+  finding.cause = cause.kind;
+  finding.stored_as = cause.stored_as;
   finding.bytes = bytes;
-  finding.details = {{"cause", finding.cause},
+  finding.details = {{"cause", name_of(finding.cause)},
                      {"physical_bytes", bytes},
                      {"unmeasured_last_ledgers", storage.unmeasured_last_ledgers}};
   return finding;
@@ -203,7 +209,7 @@ model::Finding& add_unreferenced(const ClusterContext& c, std::string_view cause
 
 void report_unreferenced(const ClusterContext& c, const Cause& cause, std::int64_t bytes, RuleOutput& out) {
   if (!is_worth_reporting(c, bytes)) return;
-  model::Finding& finding = add_unreferenced(c, cause.name, bytes, out);
+  model::Finding& finding = add_unreferenced(c, cause, bytes, out);
   const std::string share = share_of_data_text(c, bytes);
   const std::int64_t unmeasured = c.evaluation.storage.unmeasured_last_ledgers;
   if (unmeasured == 0) {
@@ -251,11 +257,10 @@ void report_unexplained(const ClusterContext& c, const Cause& cause, std::int64_
   report_unreferenced(c, cause, bytes - maybe_offloaded, out);
   if (!is_worth_reporting(c, maybe_offloaded)) return;
 
-  model::Finding& finding = add_unreferenced(c, "offloaded", maybe_offloaded, out);
+  model::Finding& finding = add_unreferenced(c, kOffloaded, maybe_offloaded, out);
   finding.summary = fmt::format(
-      "Up to {} may be ledgers that are marked as offloaded, but are still on the bookies. {} has the most. Check that "
-      "offloading works, and do not delete them.",
-      share_of_data_text(c, maybe_offloaded), offloaded.largest_topic);
+      "Up to {} may be ledgers that are marked as offloaded, but are still on the bookies. {} has the most. {}",
+      share_of_data_text(c, maybe_offloaded), offloaded.largest_topic, kOffloaded.text);
   finding.details.emplace_back("largest_offloaded_topic", offloaded.largest_topic);
 }
 
@@ -284,7 +289,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "orphan_ledgers",
+    .id = model::RuleId::kOrphanLedgers,
     .level = model::Level::kCluster,
     .severity = model::Severity::kWarning,
     .description = "BookKeeper holds ledgers that no topic, cursor or schema is known to refer to.",

@@ -97,7 +97,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "read_cache_thrash",
+    .id = model::RuleId::kReadCacheThrash,
     .level = model::Level::kBookie,
     .severity = model::Severity::kWarning,
     .description = "A bookie evicts prefetched entries from its read cache before they are read.",

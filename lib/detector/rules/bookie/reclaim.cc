@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/formats/text/display_text.h"
 #include "base/units.h"
 #include "detector/bookie/garbage.h"
 #include "detector/rules/rule.h"
@@ -15,7 +16,7 @@
 namespace tidemark::detector::rules {
 namespace {
 
-constexpr std::string_view kCompactionSuspendedCause = "compaction_suspended";
+using model::FindingCause;
 
 // Why a bookie has not freed the space of deleted ledgers.
 struct Garbage {
@@ -23,7 +24,7 @@ struct Garbage {
   const results::BookieDisks& disks;  // refers into the evaluation, which must outlive this struct
   std::optional<results::DeletedBytes> deleted;
   bool stuck = false;  // true if the space will not be freed without an operator (rule reclaim_stuck)
-  std::string_view cause = {};
+  FindingCause cause = FindingCause::kNone;
   std::string summary = {};
   std::optional<std::string> command = {};  // the remedy, if it is a shell command
   // Since when the bookie has reclaimed no significant disk space.
@@ -33,12 +34,12 @@ struct Garbage {
 };
 
 // Returns the cause, and a sentence about it, for entry logs that are at least half garbage.
-std::pair<std::string_view, std::string_view> explain_garbage(const model::BookieView& bookie,
-                                                              const results::UnreclaimedSpace& space) {
-  if (is_compaction_suspended(bookie) == true) return {kCompactionSuspendedCause, "Compaction is suspended."};
-  if (space.is_stuck) return {kCompactionSuspendedCause, "The full disk has probably suspended compaction."};
-  if (space.awaits_compaction) return {"garbage", "The space is waiting for compaction."};
-  return {"reclaiming", "Garbage collection is in progress."};
+std::pair<FindingCause, std::string_view> explain_garbage(const model::BookieView& bookie,
+                                                          const results::UnreclaimedSpace& space) {
+  if (is_compaction_suspended(bookie) == true) return {FindingCause::kCompactionSuspended, "Compaction is suspended."};
+  if (space.is_stuck) return {FindingCause::kCompactionSuspended, "The full disk has probably suspended compaction."};
+  if (space.awaits_compaction) return {FindingCause::kGarbage, "The space is waiting for compaction."};
+  return {FindingCause::kReclaiming, "Garbage collection is in progress."};
 }
 
 void describe_half_garbage(Garbage& garbage, const results::UnreclaimedSpace& space) {
@@ -53,7 +54,7 @@ void describe_half_garbage(Garbage& garbage, const results::UnreclaimedSpace& sp
 }
 
 void describe_suspension(Garbage& garbage) {
-  garbage.cause = kCompactionSuspendedCause;
+  garbage.cause = FindingCause::kCompactionSuspended;
   garbage.summary =
       fmt::format("{} compaction is suspended.", garbage.bookie.compaction.major_suspended == true ? "Major" : "Minor");
 }
@@ -63,9 +64,10 @@ void add_compaction_command(const model::Snapshot& snapshot, Garbage& garbage) {
   garbage.command = force_compaction_command(snapshot);
   if (is_nearly_full(garbage.bookie)) {
     garbage.summary += " To free deleted data, run: " + *garbage.command;
-  } else if (garbage.cause == kCompactionSuspendedCause) {
+  } else if (garbage.cause == FindingCause::kCompactionSuspended) {
     // BookKeeper resumes compaction automatically only after the disk was full (apache/bookkeeper#4018).
-    garbage.command = resume_compaction_command(snapshot, garbage.bookie.name);
+    garbage.command =
+        resume_compaction_curl(snapshot) + " " + formats::quote_for_shell(resume_compaction_url(garbage.bookie.name));
     garbage.summary += " Resume it: " + *garbage.command;
   }
 }
@@ -76,7 +78,7 @@ Garbage garbage_of_stopped_collector(const model::BookieView& bookie, const resu
                   .disks = disks,
                   .deleted = {},
                   .stuck = true,
-                  .cause = "collector_stopped",
+                  .cause = FindingCause::kCollectorStopped,
                   .since_ms = collector.since_ms};
   if (collector.deleted_bytes) garbage.deleted = {*collector.deleted_bytes, true};
   garbage.summary = fmt::format(
@@ -104,15 +106,23 @@ std::optional<Garbage> find_garbage(const ClusterContext& c, const model::Bookie
   return garbage;
 }
 
+model::Cause stored_as(const Garbage& garbage) {
+  if (garbage.cause == FindingCause::kCollectorStopped) return model::Cause::kCollectorStopped;
+  // On a full disk, resuming would not help.
+  const bool can_resume = garbage.cause == FindingCause::kCompactionSuspended && !garbage.stuck;
+  return can_resume ? model::Cause::kCompactionSuspended : model::Cause::kDeleted;
+}
+
 void add_garbage_finding(const Garbage& garbage, RuleOutput& out) {
   const auto& bookie = garbage.bookie;
   auto& finding = out.add(bookie.name);
   finding.cause = garbage.cause;
+  finding.stored_as = stored_as(garbage);
   finding.summary = garbage.summary;
   finding.since_ms = garbage.since_ms;
   if (const auto usage = garbage.disks.fullest_ledger_usage) finding.usage_percent = *usage * kPercent;
   finding.details = {
-      {"cause", finding.cause},
+      {"cause", name_of(finding.cause)},
       {"usage_percent", value_or_null(finding.usage_percent)},
       {"live_bytes", value_or_null(bookie.live_bytes)},
       {"command", value_or_null(garbage.command)},
@@ -145,7 +155,7 @@ void check_stuck_garbage(const ClusterContext& c, RuleOutput& out) {
 
 namespace reclaim_pending {
 extern constexpr Rule kRule{
-    .name = "reclaim_pending",
+    .id = model::RuleId::kReclaimPending,
     .level = model::Level::kBookie,
     .severity = model::Severity::kInfo,
     .description = "The bookies have not reclaimed released storage yet, or a bookie has suspended compaction.",
@@ -157,7 +167,7 @@ extern constexpr Rule kRule{
 
 namespace reclaim_stuck {
 extern constexpr Rule kRule{
-    .name = "reclaim_stuck",
+    .id = model::RuleId::kReclaimStuck,
     .level = model::Level::kBookie,
     .severity = model::Severity::kWarning,
     .description =

@@ -39,7 +39,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
   // bookie_unregistered names a lost bookie, so a warning would report the same problem twice.
   if (!low && (!no_spare || bookies.unregistered > 0)) return;
   auto& finding = out.add(c.snapshot.cluster);
-  if (!low) finding.severity = model::Severity::kWarning;
+  if (failing.empty() && !bookies.is_shortage_proven()) finding.severity = model::Severity::kWarning;
   finding.summary = summarize_bookie_shortage(bookies, failing);
   if (c.evaluation.outage) finding.summary += " " + c.evaluation.outage->cause;
   finding.details = {{"bookies", bookies.all},
@@ -50,9 +50,9 @@ void check(const ClusterContext& c, RuleOutput& out) {
                      {"ensemble_size", value_or_null(bookies.ensemble)},
                      {"topics_without_ledger", std::ssize(failing)}};
   // Only a confirmed shortage has no cause. The example routes let it mute the disk page.
-  if (failing.empty() && bookies.is_unconfirmed()) finding.cause = "unconfirmed";
-  if (!failing.empty() && !bookies.has_too_few_writable()) finding.cause = "ledger_creation";
-  if (!finding.cause.empty()) finding.details.emplace_back("cause", finding.cause);
+  if (failing.empty() && bookies.is_unconfirmed()) finding.cause = model::FindingCause::kUnconfirmed;
+  if (!failing.empty() && !bookies.has_too_few_writable()) finding.cause = model::FindingCause::kLedgerCreation;
+  if (finding.cause != model::FindingCause::kNone) finding.details.emplace_back("cause", name_of(finding.cause));
   if (!bookies.too_large.empty()) finding.details.emplace_back("ensemble_too_large", bookies.too_large);
   if (c.snapshot.largest_topics_in_ledger_list.empty()) return;
   finding.details.emplace_back("largest_topic", c.snapshot.largest_topics_in_ledger_list.front().topic);
@@ -62,13 +62,11 @@ void check(const ClusterContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "writable_bookies_low",
+    .id = model::RuleId::kWritableBookiesLow,
     .level = model::Level::kCluster,
     .severity = model::Severity::kCritical,
     .description = "Fewer bookies are writable than the ensemble size requires, or the last spare bookie is lost.",
-    .needs =
-        "One poll. If too few bookies respond, three minutes without a successful write; the cause is then "
-        "`unconfirmed`.",
+    .needs = "One poll. If too few bookies respond, the cause is `unconfirmed`, and it is a warning until writes fail.",
     .remedy = "Free disk space, start any stopped bookies, or add bookies.",
     .needs_topic = [](const TopicContext& c) { return c.topic.last_ledger_failed; },
     .check_cluster = check,

@@ -114,9 +114,9 @@ void check_metadata_store(const ClusterContext& c, RuleOutput& out) {
   auto& finding = out.add(c.snapshot.cluster);
   finding.level = model::Level::kCluster;
   finding.since_ms = since_ms;
-  finding.cause = "metadata_store";
+  finding.cause = model::FindingCause::kMetadataStore;
   finding.summary = fmt::format("{} First, {}.", c.evaluation.outage->cause, c.evaluation.outage->remedy);
-  finding.details = {{"cause", finding.cause}};
+  finding.details = {{"cause", name_of(finding.cause)}};
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
@@ -140,7 +140,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "admin_api_stall",
+    .id = model::RuleId::kAdminApiStall,
     .level = model::Level::kBroker,
     .severity = model::Severity::kWarning,
     .description = "A broker's admin API times out or is slow, or the metadata store appears to be down.",

@@ -33,10 +33,10 @@ void fill_disk_finding(const ClusterContext& c, const model::BookieView& bookie,
                        model::Finding& finding) {
   const auto state = disk.full_ms && disk.per_day > 0 ? " and growing " + growth_rate_text(disk.per_day) : "";
   const bool is_only_near = disk.cause == results::AlertCause::kNearLimit && disk.usage < disk.limit;
-  const std::string_view limit_text = is_only_near ? "It is close to its limit of" : "Its limit is";
+  const std::string_view limit_is = is_only_near ? "It is close to its limit of" : "Its limit is";
   finding.summary =
-      fmt::format("{}{}. {} {:.0f}%. {}{}", usage_text(bookie, disk), state, limit_text, disk.limit * kPercent,
-                  outlook_text(c.snapshot, c.evaluation, disk), caveats_text(c.evaluation, disk));
+      fmt::format("{}{}. {} {}. {}", usage_text(bookie, disk), state, limit_is,
+                  limit_text(disk.limit, disk.is_limit_assumed), outlook_text(c.snapshot, c.evaluation, disk));
   if (disk.full_ms && !is_index_disk(disk) && !stops_writes(bookie, [&](auto dir) { return dir == disk.dir; }))
     finding.summary += " DbLedgerStorage keeps writing to it while other disks have space, and fails at 100%.";
   finding.usage_percent = disk.usage * kPercent;
@@ -54,8 +54,9 @@ void fill_disk_finding(const ClusterContext& c, const model::BookieView& bookie,
   finding.severity = disk.severity;
   finding.since_ms = disk.alert_since_ms;
   if (disk.cause == results::AlertCause::kEstimate) return;
-  finding.cause = disk.cause == results::AlertCause::kHeld ? "held" : "near_limit";
-  finding.details.emplace_back("cause", finding.cause);
+  finding.cause =
+      disk.cause == results::AlertCause::kHeld ? model::FindingCause::kHeld : model::FindingCause::kNearLimit;
+  finding.details.emplace_back("cause", name_of(finding.cause));
 }
 
 // A bookie gets at most one finding, about its most urgent disk.
@@ -76,7 +77,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "disk_full_forecast",
+    .id = model::RuleId::kDiskFullForecast,
     .level = model::Level::kBookie,
     .severity = model::Severity::kWarning,
     .description = "A bookie's ledger or index disk is near its usage limit, or will reach it at the current traffic.",

@@ -3,26 +3,28 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
+#include <map>
 #include <string>
 
 #include "base/units.h"
 #include "detector/bookie/disks.h"
 #include "detector/constants.h"
 #include "detector/forecast/constants.h"
+#include "detector/forecast/extra_growth.h"
 #include "detector/forecast/forecast_text.h"
 #include "detector/forecast/rates.h"
 #include "detector/rules/rule.h"
-#include "detector/storage/extra_growth.h"
 
 namespace tidemark::detector::rules::disk_growth_flat_traffic {
 namespace {
 
-using results::GrowthCause;
+using model::FindingCause;
 
-// A cause of growth, such as retention, is reported once it fills this fraction of the disks per detect.disk_window.
-// The finding resolves when the growth falls below half of this value.
+// A cause of growth, such as retention, is reported once it fills this fraction of the disks in two weeks. The
+// finding resolves when the growth falls below half of what is needed.
 constexpr double kMinRise = 0.02;
+// It must also fill the disks within this many days. Slower growth is a matter of capacity planning.
+constexpr double kMaxDaysLeft = 180;
 
 // Remembers since when one cause of disk growth, such as retention, has had a finding.
 struct ReportedCauseState : RuleState {
@@ -30,37 +32,29 @@ struct ReportedCauseState : RuleState {
 
   auto fields() { return std::tie(since); }
 };
-// Since when each GrowthCause has been reported, keyed by the cause's name.
+// Since when each cause has been reported, keyed by the cause's name.
 constexpr StateTable<ReportedCauseState> kState{"disk_growth"};
 
-// The growth per day of each GrowthCause, as a fraction of the mean ledger disk.
-using GrowthRateByCause = std::array<double, results::kGrowthCauses.size()>;
-
-double& rate_for_cause(GrowthRateByCause& rates, GrowthCause cause) {
-  return rates.at(static_cast<std::size_t>(cause));
-}
-double rate_for_cause(const GrowthRateByCause& rates, GrowthCause cause) {
-  return rates.at(static_cast<std::size_t>(cause));
-}
+// The growth per day for each model::CauseDescriptor::growth, as a fraction of the mean ledger disk.
+using GrowthRateByCause = std::map<FindingCause, double>;
 
 // Returns the key under which a finding's details list the growth rate of `cause`. It must be a string literal, because
 // a finding does not copy its keys.
-std::string_view rate_detail_name(GrowthCause cause, const model::Snapshot& snapshot) {
+std::string_view rate_detail_name(FindingCause cause, const model::Snapshot& snapshot) {
   switch (cause) {
-    case GrowthCause::kPinned:
+    case FindingCause::kPinned:
       return "pinned_percent_per_day";
-    case GrowthCause::kIdle:
+    case FindingCause::kIdle:
       return "idle_percent_per_day";
-    case GrowthCause::kLagging:
+    case FindingCause::kLagging:
       return "lagging_percent_per_day";
-    case GrowthCause::kReplication:
+    case FindingCause::kReplication:
       return "replication_percent_per_day";
-    case GrowthCause::kRetention:
+    case FindingCause::kRetention:
       return "retention_percent_per_day";
-    case GrowthCause::kUnexplained:
-      break;
+    default:
+      return snapshot.covers_all_topics() ? "unexplained_percent_per_day" : "unattributed_percent_per_day";
   }
-  return snapshot.covers_all_topics() ? "unexplained_percent_per_day" : "unattributed_percent_per_day";
 }
 
 // Returns the mean of `value` over the ledger disks, or 0 if there are none.
@@ -82,51 +76,62 @@ double mean_usage_per_byte(const results::Evaluation& evaluation) {
 // Returns the daily disk growth that no monitored topic explains. Returns 0 if the bookies' overhead for these topics
 // can account for it. For a new finding, the growth must have lasted a week.
 double unexplained_rate(const auto& c) {
-  const bool is_reported = kState.load(c.store, name_of(GrowthCause::kUnexplained)).since.has_value();
+  const bool is_reported = kState.load(c.store, name_of(FindingCause::kUnexplained)).since.has_value();
   const results::ExtraGrowth& extra = c.evaluation.extra_growth;
   double rate = extra.lasting_usage_per_day;
   if (is_reported) rate = std::max(rate, extra.usage_per_day.value_or(0));
   double topic_bytes_per_day = 0;
   for (const results::GrowthSource& source : c.evaluation.growth.sources) {
-    if (source.permanence != results::Permanence::kSameDay) topic_bytes_per_day += std::max(0.0, source.bytes_per_day);
+    if (source.is_expected()) topic_bytes_per_day += std::max(0.0, source.bytes_per_day);
   }
   const double overhead = kMaxBookieOverhead * topic_bytes_per_day * mean_usage_per_byte(c.evaluation);
   return rate > overhead ? rate : 0;
 }
 
 bool is_lasting_growth(const results::GrowthSource& source) {
-  return source.permanence == results::Permanence::kLasting && source.cause != GrowthCause::kIdle;
+  return source.permanence == results::Permanence::kLasting && source.cause != model::Cause::kScheduledJob;
 }
 
 GrowthRateByCause lasting_growth_by_cause(const auto& context) {
   const auto& evaluation = context.evaluation;
   const double usage_per_byte = mean_usage_per_byte(evaluation);
-  GrowthRateByCause rates{};
-  for (const auto& source : evaluation.growth.sources) {
-    if (is_lasting_growth(source)) rate_for_cause(rates, source.cause) += source.bytes_per_day * usage_per_byte;
+  GrowthRateByCause rates;
+  for (const model::CauseDescriptor& cause : model::kCauses) {
+    if (cause.growth != FindingCause::kNone) rates[cause.growth] = 0;
   }
-  rate_for_cause(rates, GrowthCause::kUnexplained) = unexplained_rate(context);
+  for (const auto& source : evaluation.growth.sources) {
+    if (is_lasting_growth(source)) rates[descriptor_of(source.cause).growth] += source.bytes_per_day * usage_per_byte;
+  }
+  rates[FindingCause::kUnexplained] = unexplained_rate(context);
   return rates;
 }
 
+// Returns the lowest growth per day that needs a finding.
+double min_rate_to_report(const UpdateContext& c) {
+  double room = 1;
+  for (const results::Disk& disk : c.evaluation.disks) {
+    if (!is_index_disk(disk)) room = std::min(room, disk.limit - disk.usage);
+  }
+  return std::max(kMinRise / in_days(2 * c.thresholds.week()), room / (kMaxDaysLeft * in_days(c.thresholds.day())));
+}
+
 void update(const UpdateContext& c) {
-  const auto rates = lasting_growth_by_cause(c);
-  for (const auto cause : results::kGrowthCauses) {
+  const double min_rate = min_rate_to_report(c);
+  for (const auto& [cause, rate] : lasting_growth_by_cause(c)) {
     auto state = kState.load(c.store, name_of(cause));
     const bool was_growing = state.since.has_value();
-    const auto rise = rate_for_cause(rates, cause) * in_days(c.thresholds.disk_window);
-    state.since = true_since(state.since, rise >= (was_growing ? kMinRise / 2 : kMinRise), c.snapshot.at_ms);
+    state.since = true_since(state.since, rate >= (was_growing ? min_rate / 2 : min_rate), c.snapshot.at_ms);
     if (was_growing || state.since.has_value()) kState.save(c.store, name_of(cause), c.snapshot.at_ms, state);
   }
 }
 
 // Returns text that names the fastest-growing backlog or retained data with this `cause`, for the finding's summary.
-std::string sources_text(const ClusterContext& c, GrowthCause cause) {
-  if (cause == GrowthCause::kUnexplained)
+std::string sources_text(const ClusterContext& c, FindingCause cause) {
+  if (cause == FindingCause::kUnexplained)
     return "data that no topic explains, such as deleted ledgers, orphan ledgers or other files";
   const auto& sources = c.evaluation.growth.sources;
   const auto matches = [&](const auto& one) {
-    return one.cause == cause && is_lasting_growth(one) && one.bytes_per_day > 0;
+    return descriptor_of(one.cause).growth == cause && is_lasting_growth(one) && one.bytes_per_day > 0;
   };
   const auto& fastest = *std::ranges::find_if(sources, matches);  // exists, because the cause has a positive rate
   const auto others = std::ranges::count_if(sources, matches) - 1;
@@ -136,15 +141,14 @@ std::string sources_text(const ClusterContext& c, GrowthCause cause) {
 
 void check(const ClusterContext& c, RuleOutput& out) {
   auto rates = lasting_growth_by_cause(c);
-  const auto since_ms = [&](GrowthCause cause) { return kState.load(c.store, name_of(cause)).since; };
-  const auto is_leak = [](GrowthCause cause) {
-    return cause == GrowthCause::kPinned || cause == GrowthCause::kUnexplained;
+  const auto since_ms = [&](FindingCause cause) { return kState.load(c.store, name_of(cause)).since; };
+  const auto is_leak = [](FindingCause cause) {
+    return cause == FindingCause::kPinned || cause == FindingCause::kIdle || cause == FindingCause::kUnexplained;
   };
-  const auto rank = [&](GrowthCause cause) { return std::pair(is_leak(cause), rate_for_cause(rates, cause)); };
-  std::optional<GrowthCause> main;
-  for (std::size_t i = 0; i < rates.size(); ++i) {
-    const auto cause = static_cast<GrowthCause>(i);
-    const bool is_growing = since_ms(cause) && rate_for_cause(rates, cause) > 0;
+  const auto rank = [&](FindingCause cause) { return std::pair(is_leak(cause), rates[cause]); };
+  std::optional<FindingCause> main;
+  for (const auto& [cause, rate] : rates) {
+    const bool is_growing = since_ms(cause) && rate > 0;
     if (!is_growing) continue;
     if (!main || rank(cause) > rank(*main)) main = cause;
   }
@@ -153,21 +157,20 @@ void check(const ClusterContext& c, RuleOutput& out) {
   if (!is_leak(*main)) finding.severity = model::Severity::kInfo;
   finding.since_ms = since_ms(*main);
   finding.usage_percent = kPercent * mean_over_disks(c.evaluation, [](const auto& disk) { return disk.usage; });
-  const std::string rate_text = growth_rate_text(rate_for_cause(rates, *main));
-  if (*main == GrowthCause::kUnexplained && !c.snapshot.covers_all_topics()) {
-    finding.cause = "unattributed";
+  const std::string rate_text = growth_rate_text(rates[*main]);
+  if (*main == FindingCause::kUnexplained && !c.snapshot.covers_all_topics()) {
+    finding.cause = model::FindingCause::kUnattributed;
     finding.summary = fmt::format(
         "The disks grow steadily by {} for an unknown reason. This instance does not see all topics or their traffic, "
         "so scan the whole cluster.",
         rate_text);
   } else {
-    finding.cause = name_of(*main);
+    finding.cause = *main;
     finding.summary =
         fmt::format("Even at constant traffic, the disks grow by {} because of {}.", rate_text, sources_text(c, *main));
   }
-  finding.details = {{"cause", finding.cause}, {"usage_percent", *finding.usage_percent}};
-  for (const auto cause : results::kGrowthCauses) {
-    const auto rate = rate_for_cause(rates, cause);
+  finding.details = {{"cause", name_of(finding.cause)}, {"usage_percent", *finding.usage_percent}};
+  for (const auto& [cause, rate] : rates) {
     if (rate != 0) finding.details.emplace_back(rate_detail_name(cause, c.snapshot), rate * kPercent);
   }
 }
@@ -175,7 +178,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "disk_growth_flat_traffic",
+    .id = model::RuleId::kDiskGrowthFlatTraffic,
     .level = model::Level::kCluster,
     .severity = model::Severity::kWarning,
     .description =

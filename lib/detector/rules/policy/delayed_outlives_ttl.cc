@@ -88,7 +88,7 @@ void check(const TopicContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "delayed_outlives_ttl",
+    .id = model::RuleId::kDelayedOutlivesTtl,
     .level = model::Level::kSubscription,
     .severity = model::Severity::kWarning,
     .reads_internal_stats = true,

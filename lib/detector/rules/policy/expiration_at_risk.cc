@@ -47,7 +47,7 @@ void check(const TopicContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "expiration_at_risk",
+    .id = model::RuleId::kExpirationAtRisk,
     .level = model::Level::kSubscription,
     .severity = model::Severity::kWarning,
     .reads_internal_stats = true,

@@ -29,9 +29,9 @@ struct UnexpiredSubscription {
   model::Policy<std::int64_t> expiration;
 };
 
-// Why the broker did not expire a subscription: "replicated", "unloaded" or "reloaded".
+// Why the broker did not expire a subscription.
 struct Cause {
-  std::string_view name;
+  model::FindingCause kind;
   std::int64_t loads = 0;  // topic loads since the subscription's last activity
 };
 
@@ -56,14 +56,14 @@ std::int64_t loads_since(const UnexpiredSubscription& survivor, const history::T
 // Returns why the subscription did not expire, or nullopt if the cause cannot be determined.
 std::optional<Cause> diagnose_missed_expiration(const model::Snapshot& snapshot, const UnexpiredSubscription& survivor,
                                                 const history::Topic& topic_history) {
-  if (survivor.cursor.replicated) return Cause{"replicated"};
-  if (survivor.topic.loaded == model::Loaded::kNo) return Cause{"unloaded"};
+  if (survivor.cursor.replicated) return Cause{model::FindingCause::kReplicated};
+  if (survivor.topic.loaded == model::Loaded::kNo) return Cause{model::FindingCause::kUnloaded};
   if (!model::load_restarts_expiration(snapshot.version)) return std::nullopt;
   // A topic reload restarts the expiration timer. If even the restarted timer has run out, a reload is not the cause.
   const auto& started = survivor.topic.epoch_started_ms;
   if (is_before(started, snapshot.at_ms - survivor.allowed.count())) return std::nullopt;
   const auto loads = loads_since(survivor, topic_history);
-  return loads > 0 ? std::optional(Cause{"reloaded", loads}) : std::nullopt;
+  return loads > 0 ? std::optional(Cause{model::FindingCause::kReloaded, loads}) : std::nullopt;
 }
 
 // Returns the last time the cursor was known to exist. The cursors of an unloaded topic cannot change.
@@ -101,7 +101,7 @@ void add_to_group(UnexpiredGroup& group, const UnexpiredSubscription& survivor, 
 }
 
 // Subscriptions that failed to expire, grouped by namespace and cause.
-using UnexpiredGroups = std::map<std::pair<std::string, std::string_view>, UnexpiredGroup>;
+using UnexpiredGroups = std::map<std::pair<std::string, model::FindingCause>, UnexpiredGroup>;
 
 // Returns the subscriptions that should have expired.
 std::vector<UnexpiredSubscription> find_unexpired_subscriptions(const model::Snapshot& snapshot,
@@ -124,13 +124,13 @@ std::vector<UnexpiredSubscription> find_unexpired_subscriptions(const model::Sna
   return survivors;
 }
 
-std::string summarize_unexpired_group(std::string_view cause, const UnexpiredGroup& group) {
+std::string summarize_unexpired_group(model::FindingCause cause, const UnexpiredGroup& group) {
   const auto count = counted(group.subscriptions.size(), "subscription");
   const auto limit = format_duration(std::chrono::minutes{*group.expiration_minutes.begin()}) +
                      (group.expiration_minutes.size() > 1 ? " or more" : "");
-  if (cause == "replicated")
+  if (cause == model::FindingCause::kReplicated)
     return fmt::format("{} did not expire after {} because replicated subscriptions never expire.", count, limit);
-  if (cause == "unloaded")
+  if (cause == model::FindingCause::kUnloaded)
     return fmt::format("{} did not expire after {} because brokers do not check unloaded topics.", count, limit);
   return fmt::format(
       "{} did not expire after {} because this Pulsar version restarts the timer on every topic load. "
@@ -138,14 +138,14 @@ std::string summarize_unexpired_group(std::string_view cause, const UnexpiredGro
       count, limit, counted(group.loads, "time"));
 }
 
-void report_unexpired_group(const std::string& ns, std::string_view cause, const UnexpiredGroup& group,
+void report_unexpired_group(const std::string& ns, model::FindingCause cause, const UnexpiredGroup& group,
                             RuleOutput& out) {
   const auto& expiration = group.expiration;
   auto& finding = out.add_namespace(ns);
   finding.since_ms = group.inactive_since + *expiration.value * 60000;
   finding.summary = summarize_unexpired_group(cause, group);
   finding.cause = cause;
-  finding.details = {{"cause", finding.cause},
+  finding.details = {{"cause", name_of(finding.cause)},
                      {"reloads", group.loads},
                      {"subscriptions", std::ssize(group.subscriptions)},
                      {"expiration_minutes", *expiration.value},
@@ -160,7 +160,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     const history::Topic topic_history = c.history.unpack_topic(topic.name).value_or(history::Topic{});
     for (const auto& survivor : find_unexpired_subscriptions(c.snapshot, view, topic.cursors)) {
       if (const auto cause = diagnose_missed_expiration(c.snapshot, survivor, topic_history))
-        add_to_group(groups[{survivor.topic.ns, cause->name}], survivor, *cause);
+        add_to_group(groups[{survivor.topic.ns, cause->kind}], survivor, *cause);
     }
   });
   for (const auto& [key, group] : groups) report_unexpired_group(key.first, key.second, group, out);
@@ -169,7 +169,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "expiration_ineffective",
+    .id = model::RuleId::kExpirationIneffective,
     .level = model::Level::kNamespace,
     .severity = model::Severity::kWarning,
     .description = "Inactive subscriptions still exist after their expiration time.",

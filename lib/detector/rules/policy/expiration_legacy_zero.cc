@@ -23,7 +23,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "expiration_legacy_zero",
+    .id = model::RuleId::kExpirationLegacyZero,
     .level = model::Level::kNamespace,
     .severity = model::Severity::kInfo,
     .description = "A namespace stores an expiration time of 0, which disables subscription expiration.",

@@ -46,7 +46,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "expiration_unset",
+    .id = model::RuleId::kExpirationUnset,
     .level = model::Level::kNamespace,
     .severity = model::Severity::kInfo,
     .description = "A namespace has abandoned subscriptions, and subscription expiration is disabled.",

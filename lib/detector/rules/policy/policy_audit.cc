@@ -26,12 +26,12 @@ struct NamespaceAuditContext {
   RuleOutput& out;
 };
 
-void report_policy_problem(const NamespaceAuditContext& audit, std::string_view cause, std::string summary,
+void report_policy_problem(const NamespaceAuditContext& audit, model::FindingCause cause, std::string summary,
                            const model::Details& details) {
   auto& finding = audit.out.add_namespace(audit.name);
   finding.summary = std::move(summary);
   finding.cause = cause;
-  finding.details = {{"cause", finding.cause}};
+  finding.details = {{"cause", name_of(finding.cause)}};
   for (const auto& [name, value] : details) finding.details.emplace_back(name, value);
 }
 
@@ -43,10 +43,10 @@ void audit_retention(const NamespaceAuditContext& audit) {
                          {"retention_megabytes", megabytes},
                          {"source", std::string(model::name_of(retention.source))}};
   if (minutes < 0 && megabytes < 0) {
-    report_policy_problem(audit, "infinite_retention",
+    report_policy_problem(audit, model::FindingCause::kInfiniteRetention,
                           "Retention is unlimited, so even acknowledged messages are never deleted.", details);
   } else if ((minutes == 0) != (megabytes == 0)) {
-    report_policy_problem(audit, "invalid_retention_pair",
+    report_policy_problem(audit, model::FindingCause::kInvalidRetentionPair,
                           fmt::format("Retention of {} and {} MiB has no effect because one of the limits is zero.",
                                       counted(minutes, "minute"), megabytes),
                           details);
@@ -65,13 +65,13 @@ void audit_unlimited_backlog(const NamespaceAuditContext& audit, bool policies_o
   const model::Details details{{"ttl_source", std::string(model::name_of(ttl.source))},
                                {"quota_source", std::string(model::name_of(quota.size_source))}};
   if (ttl.value == 0 && no_quota && expiration.value.value_or(0) == 0) {
-    report_policy_problem(audit, "unbounded_backlog",
+    report_policy_problem(audit, model::FindingCause::kUnboundedBacklog,
                           "Backlogs can grow without limit: no TTL, backlog quota or subscription expiration is set.",
                           details);
   } else if (policies_only && ttl.value == 0 && !quota.limits.size_configured && !quota.limits.seconds &&
              audit.ns.expiration_minutes.value_or(0) == 0) {
     report_policy_problem(
-        audit, "unbounded_backlog",
+        audit, model::FindingCause::kUnboundedBacklog,
         "Backlogs may grow without limit: no TTL applies, the namespace has no backlog quota, and the broker's "
         "default quota is unknown.",
         details);
@@ -82,7 +82,7 @@ void audit_age_quota(const NamespaceAuditContext& audit) {
   const auto quota = model::effective_quota(audit.ns, audit.broker);
   if (!quota.limits.seconds || audit.broker.precise_age_quota == true) return;
   report_policy_problem(
-      audit, "approximate_age_quota",
+      audit, model::FindingCause::kApproximateAgeQuota,
       fmt::format("The backlog age quota of {} can be enforced up to one ledger rollover late, because the broker "
                   "measures age from ledger close times.",
                   format_duration(Duration{*quota.limits.seconds * 1000})),
@@ -95,7 +95,7 @@ void audit_unknown_broker_defaults(const NamespaceAuditContext& audit) {
   if (!model::effective_ttl_seconds(audit.ns, audit.broker).value) policies.emplace_back("TTL");
   if (policies.empty()) return;
   const auto unknown = fmt::format("{}", fmt::join(policies, ", "));
-  report_policy_problem(audit, "broker_default_unknown",
+  report_policy_problem(audit, model::FindingCause::kBrokerDefaultUnknown,
                         fmt::format("Namespace uses broker defaults that could not be read: {}.", unknown),
                         {{"policies", unknown}});
 }
@@ -118,7 +118,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "policy_audit",
+    .id = model::RuleId::kPolicyAudit,
     .level = model::Level::kNamespace,
     .severity = model::Severity::kInfo,
     .description = "A namespace policy is ineffective, unknown or allows unlimited storage growth.",

@@ -29,9 +29,10 @@ void update_cursor(const CursorContext& c, history::RuleMemory& memory) {
 void check_cursor(const CursorContext& c, const history::TopicHistory& topic_history, std::chrono::seconds ttl,
                   RuleOutput& out) {
   const auto& own = c.history.rules.ttl_overdue;
-  const bool is_current =
-      is_at_or_before(c.now, own.expired.read_ms + c.topic.refresh_interval + 2 * c.snapshot.interval);
-  if (!c.is_subscription() || c.is_unloaded() || !is_current || !own.nothing_expired_ms) return;
+  // Nothing expires on an unloaded topic, so what was overdue before the unload still is.
+  const bool is_current = c.is_unloaded() || is_at_or_before(c.now, own.expired.read_ms + c.topic.refresh_interval +
+                                                                        2 * c.snapshot.interval);
+  if (!c.is_subscription() || !is_current || !own.nothing_expired_ms) return;
   const auto oldest = oldest_unacknowledged(c, topic_history);
   if (!oldest) return;
   const auto until = std::min(*own.nothing_expired_ms, oldest->seen_ms);
@@ -61,7 +62,7 @@ void check(const TopicContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "ttl_overdue",
+    .id = model::RuleId::kTtlOverdue,
     .level = model::Level::kSubscription,
     .severity = model::Severity::kWarning,
     .reads_internal_stats = true,

@@ -107,9 +107,9 @@ struct OldestOverdueData {
 };
 
 // The oldest data that has outlived its TTL or retention and the number of affected topics, by namespace and cause.
-using OverdueDataByCause = std::map<std::pair<std::string, std::string>, OldestOverdueData>;
+using OverdueDataByCause = std::map<std::pair<std::string, model::FindingCause>, OldestOverdueData>;
 
-void record_overdue_data(OverdueDataByCause& by_cause, const std::string& cause, std::optional<OverdueData> old) {
+void record_overdue_data(OverdueDataByCause& by_cause, model::FindingCause cause, std::optional<OverdueData> old) {
   if (!old) return;
   auto& worst = by_cause[{old->topic->ns, cause}];
   ++worst.topics;
@@ -120,17 +120,17 @@ void record_overdue_data(OverdueDataByCause& by_cause, const std::string& cause,
   worst.old.topic = nullptr;
 }
 
-void report_overdue_data(const std::string& ns, const std::string& cause, const OldestOverdueData& worst,
+void report_overdue_data(const std::string& ns, model::FindingCause cause, const OldestOverdueData& worst,
                          RuleOutput& out) {
   const auto& old = worst.old;
   auto& finding = out.add_namespace(ns);
   finding.since_ms = old.written_ms + old.allowed.count();
   finding.summary = fmt::format(
       "Found overdue {} data in {}. The oldest data is at least {} old, but its topic should keep it for at most {}.",
-      cause, counted(worst.topics, "topic"), format_duration(Duration{old.seen_ms - old.written_ms}),
+      name_of(cause), counted(worst.topics, "topic"), format_duration(Duration{old.seen_ms - old.written_ms}),
       format_duration(old.allowed));
   finding.cause = cause;
-  finding.details = {{"cause", finding.cause},
+  finding.details = {{"cause", name_of(finding.cause)},
                      {"oldest_ms", old.written_ms},
                      {"allowed_seconds", std::chrono::duration_cast<std::chrono::seconds>(old.allowed).count()},
                      {"topics", worst.topics},
@@ -154,8 +154,9 @@ void check(const ClusterContext& c, RuleOutput& out) {
     if (!may_have_overdue_data(c.snapshot, topic, lifetime)) return;
     const std::optional<history::Topic> topic_history = c.history.unpack_topic(topic.name);
     if (!topic_history) return;
-    record_overdue_data(by_cause, "unacknowledged", find_overdue_backlog(c, topic, *topic_history, lifetime));
-    record_overdue_data(by_cause, "acknowledged",
+    record_overdue_data(by_cause, model::FindingCause::kUnacknowledged,
+                        find_overdue_backlog(c, topic, *topic_history, lifetime));
+    record_overdue_data(by_cause, model::FindingCause::kAcknowledged,
                         find_overdue_ledger(c, topic, topic_history->topic_level, *lifetime.acknowledged));
   });
   for (const auto& [key, worst] : by_cause) report_overdue_data(key.first, key.second, worst, out);
@@ -164,7 +165,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "ttl_retention",
+    .id = model::RuleId::kTtlRetention,
     .level = model::Level::kNamespace,
     .severity = model::Severity::kInfo,
     .description = "A namespace holds data that is older than its TTL and retention allow.",

@@ -30,7 +30,7 @@ void check(const TopicContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "counter_mismatch",
+    .id = model::RuleId::kCounterMismatch,
     .level = model::Level::kCursor,
     .severity = model::Severity::kInfo,
     .reads_internal_stats = true,

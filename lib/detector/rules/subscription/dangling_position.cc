@@ -30,7 +30,7 @@ void check(const TopicContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "dangling_position",
+    .id = model::RuleId::kDanglingPosition,
     .level = model::Level::kCursor,
     .severity = model::Severity::kWarning,
     .reads_internal_stats = true,

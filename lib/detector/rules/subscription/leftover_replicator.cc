@@ -50,7 +50,7 @@ void check(const TopicContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "leftover_replicator",
+    .id = model::RuleId::kLeftoverReplicator,
     .level = model::Level::kCursor,
     .severity = model::Severity::kWarning,
     .reads_internal_stats = true,

@@ -32,7 +32,7 @@ void check(const TopicContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "position_not_persisted",
+    .id = model::RuleId::kPositionNotPersisted,
     .level = model::Level::kCursor,
     .severity = model::Severity::kWarning,
     .reads_internal_stats = true,

@@ -212,9 +212,9 @@ void check_untracked_topic(const TopicContext& c, RuleOutput& out) {
   if (!exceeds_memory && !c.topic.has_too_large_stats) return;
   model::Finding& finding = out.add_topic(c.topic);
   finding.level = model::Level::kTopic;
-  finding.cause = "untracked";
+  finding.cause = model::FindingCause::kUntracked;
   finding.bytes = c.topic.backlog_bytes;
-  finding.details.emplace_back("cause", finding.cause);
+  finding.details.emplace_back("cause", name_of(finding.cause));
   finding.details.add_if_known("backlog_bytes", finding.bytes);
   if (c.topic.untracked_subscriptions > 0) finding.details.emplace_back("count", c.topic.untracked_subscriptions);
   if (c.topic.has_too_large_stats) {
@@ -234,7 +234,7 @@ void check_untracked_topic(const TopicContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "subscription_count_growth",
+    .id = model::RuleId::kSubscriptionCountGrowth,
     .level = model::Level::kNamespace,
     .severity = model::Severity::kWarning,
     .description =

@@ -105,7 +105,7 @@ void check(const TopicContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "deletion_blocked",
+    .id = model::RuleId::kDeletionBlocked,
     .level = model::Level::kTopic,
     .severity = model::Severity::kInfo,
     .reads_internal_stats = true,

@@ -34,7 +34,7 @@ void check(const TopicContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "growth_without_publishers",
+    .id = model::RuleId::kGrowthWithoutPublishers,
     .level = model::Level::kTopic,
     .severity = model::Severity::kInfo,
     .description = "A topic's storage grows by more than its producers publish.",

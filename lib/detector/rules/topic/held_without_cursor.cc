@@ -21,29 +21,36 @@ constexpr std::int64_t kMebibyte = 1048576;
 
 // A reason why data that no cursor needs is still stored. In the finding's summary, `text` follows the size.
 struct Cause {
-  std::string_view name;
+  model::FindingCause kind;
   Severity severity;
   std::string_view text;
+  std::optional<model::Cause> stored_as = {};
 };
 
-constexpr Cause kOpenLedger{"open_ledger", Severity::kInfo,
-                            "of acknowledged data remains in the open ledger until the next rollover."};
+constexpr Cause kOpenLedger{model::FindingCause::kOpenLedger, Severity::kInfo,
+                            "of acknowledged data remains in the open ledger until the next rollover.",
+                            model::Cause::kOpenLedger};
 constexpr Cause kRolloverOverdue{
-    "rollover_overdue", Severity::kWarning,
-    "of acknowledged data remains in an open ledger whose rollover is overdue. Unload the topic to close it."};
-constexpr Cause kTerminated{kOpenLedger.name, Severity::kInfo,
-                            "of acknowledged data remains in the last ledger, which a terminated topic never closes."};
-constexpr Cause kRetention{"retention", Severity::kInfo, "of acknowledged data is kept by the retention policy."};
-constexpr Cause kCompacted{"compacted", Severity::kInfo,
-                           "is in the compacted ledger, which keeps the latest message of every key."};
+    model::FindingCause::kRolloverOverdue, Severity::kWarning,
+    "of acknowledged data remains in an open ledger whose rollover is overdue. Unload the topic to close it.",
+    model::Cause::kOpenLedger};
+constexpr Cause kTerminated{kOpenLedger.kind, Severity::kInfo,
+                            "of acknowledged data remains in the last ledger, which a terminated topic never closes.",
+                            model::Cause::kOpenLedger};
+constexpr Cause kRetention{model::FindingCause::kRetention, Severity::kInfo,
+                           "of acknowledged data is kept by the retention policy."};
+constexpr Cause kCompacted{model::FindingCause::kCompacted, Severity::kInfo,
+                           "is in the compacted ledger, which keeps the latest message of every key.",
+                           model::Cause::kCompacted};
 constexpr Cause kCursorAtLedgerEnd{
-    "boundary", Severity::kInfo,
+    model::FindingCause::kBoundary, Severity::kInfo,
     "remains until the next publish because a cursor is on the last entry of a closed ledger."};
-constexpr Cause kReader{"reader", Severity::kWarning,
+constexpr Cause kReader{model::FindingCause::kReader, Severity::kWarning,
                         "is pinned by a slow reader. On this Pulsar version, readers prevent ledger deletion."};
-constexpr Cause kUnloaded{"unloaded", Severity::kWarning,
-                          "of acknowledged data remains because brokers do not trim unloaded topics."};
-constexpr Cause kPendingTrim{"pending_trim", Severity::kInfo,
+constexpr Cause kUnloaded{model::FindingCause::kUnloaded, Severity::kWarning,
+                          "of acknowledged data remains because brokers do not trim unloaded topics.",
+                          model::Cause::kAwaitingTrim};
+constexpr Cause kPendingTrim{model::FindingCause::kPendingTrim, Severity::kInfo,
                              "was released recently and will be deleted at the next retention check."};
 
 bool reaches_held_min_bytes(std::int64_t bytes, const Thresholds& thresholds) {
@@ -59,9 +66,10 @@ void report_held_bytes(const TopicContext& c, const Cause& cause, std::int64_t b
   auto& finding = out.add_topic(c.topic);
   finding.severity = cause.severity;
   finding.summary = fmt::format("{} {}", format_stored_bytes(bytes, offloaded), cause.text);
-  finding.cause = cause.name;
+  finding.cause = cause.kind;
+  finding.stored_as = cause.stored_as;
   finding.bytes = bytes;
-  finding.details = {{"cause", finding.cause}, {"bytes", bytes}};
+  finding.details = {{"cause", name_of(finding.cause)}, {"bytes", bytes}};
   if (offloaded > 0) finding.details.emplace_back("offloaded_bytes", offloaded);
   add_details(finding.details);
 }
@@ -223,9 +231,9 @@ void check(const TopicContext& c, RuleOutput& out) {
 void check_partitioned_topics(const ClusterContext& c, RuleOutput& out) {
   for (const auto& topic : c.evaluation.storage.largest_topics) {
     const auto partitions = c.evaluation.partitions_of(topic.name);
-    for (const auto& [cause, of_storage] : {std::pair(kRetention, results::StorageCause::kRetention),
-                                            std::pair(kCompacted, results::StorageCause::kCompacted),
-                                            std::pair(kOpenLedger, results::StorageCause::kOpenLedger)}) {
+    for (const auto& [cause, of_storage] :
+         {std::pair(kRetention, model::Cause::kRetention), std::pair(kRetention, model::Cause::kOffloadFails),
+          std::pair(kCompacted, model::Cause::kCompacted), std::pair(kOpenLedger, model::Cause::kOpenLedger)}) {
       const auto bytes = topic.stored[of_storage];
       if (partitions.size() < 2 || !reaches_held_min_bytes(bytes, c.thresholds) ||
           std::ranges::any_of(partitions, [&](auto partition) {
@@ -239,10 +247,13 @@ void check_partitioned_topics(const ClusterContext& c, RuleOutput& out) {
       finding.ns = model::namespace_of(topic.name);
       finding.summary = fmt::format("On {} partitions, {}{} {}", partitions.size(), estimated ? "an estimated " : "",
                                     format_bytes(bytes), cause.text);
-      finding.cause = cause.name;
+      finding.cause = cause.kind;
+      finding.stored_as = cause.stored_as;
       finding.bytes = bytes;
-      finding.details = {
-          {"cause", finding.cause}, {"bytes", bytes}, {"partitions", std::ssize(partitions)}, {"estimated", estimated}};
+      finding.details = {{"cause", name_of(finding.cause)},
+                         {"bytes", bytes},
+                         {"partitions", std::ssize(partitions)},
+                         {"estimated", estimated}};
     }
   }
 }
@@ -250,7 +261,7 @@ void check_partitioned_topics(const ClusterContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "held_without_cursor",
+    .id = model::RuleId::kHeldWithoutCursor,
     .level = model::Level::kTopic,
     .severity = model::Severity::kInfo,
     .reads_internal_stats = true,

@@ -59,7 +59,7 @@ void check(const TopicContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "quota_eviction",
+    .id = model::RuleId::kQuotaEviction,
     .level = model::Level::kTopic,
     .severity = model::Severity::kWarning,
     .description = "A backlog is at 85% or more of a quota that discards unread messages.",

@@ -19,8 +19,6 @@
 namespace tidemark::detector::rules::quota_forecast {
 namespace {
 
-constexpr const char* kBlocksProducers = "blocks_producers";
-
 bool size_quota_blocks_producers(const model::BacklogQuota& quota) { return quota.bytes && !quota.evicts_by_size; }
 
 // The cursor with the topic's oldest unacknowledged message.
@@ -79,8 +77,8 @@ bool is_unloaded(const TopicContext& c) { return c.topic.loaded == model::Loaded
 std::string_view mark_quota_reached(const TopicContext& c, model::Finding& finding) {
   if (is_unloaded(c)) return "The next producer will be blocked or rejected.";
   finding.severity = model::Severity::kCritical;
-  finding.cause = kBlocksProducers;
-  finding.details.emplace_back("cause", finding.cause);
+  finding.cause = model::FindingCause::kBlocksProducers;
+  finding.details.emplace_back("cause", name_of(finding.cause));
   return "Producers are blocked or rejected.";
 }
 
@@ -114,7 +112,7 @@ void add_largest_backlog(const TopicContext& c, model::Finding& finding) {
                                  largest->kind == model::CursorKind::kSubscription ? "subscription" : "internal cursor",
                                  largest->cursor, others > 0 ? " and " + counted(others, "other cursor") : "");
   finding.details.emplace_back("subscription", std::string(largest->cursor));
-  if (finding.cause == kBlocksProducers) add_blocking_cursor(*largest, finding);
+  if (finding.cause == model::FindingCause::kBlocksProducers) add_blocking_cursor(*largest, finding);
 }
 
 void check_size_quota(const TopicContext& c, RuleOutput& out) {
@@ -213,7 +211,7 @@ void check(const TopicContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "quota_forecast",
+    .id = model::RuleId::kQuotaForecast,
     .level = model::Level::kTopic,
     .severity = model::Severity::kWarning,
     .reads_internal_stats = true,

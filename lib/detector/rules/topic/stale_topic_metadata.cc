@@ -29,22 +29,22 @@ std::vector<std::string> names_in_both_lists(const std::vector<std::string>& cur
   return names;
 }
 
-std::string_view fault_cause_name(ListFault fault) {
+model::FindingCause cause_of_fault(ListFault fault) {
   switch (fault) {
     case ListFault::kNoPartitions:
-      return "no_partitions";
+      return model::FindingCause::kNoPartitions;
     case ListFault::kMissingPartition:
-      return "missing_partition";
+      return model::FindingCause::kMissingPartition;
     case ListFault::kNoPartitionedTopic:
-      return "no_partitioned_topic";
+      return model::FindingCause::kNoPartitionedTopic;
     case ListFault::kNoMetadata:
-      return "no_metadata";
+      return model::FindingCause::kNoMetadata;
     case ListFault::kNotListed:
-      return "not_listed";
+      return model::FindingCause::kNotListed;
     case ListFault::kExcessPartition:
       break;
   }
-  return "excess_partition";
+  return model::FindingCause::kExcessPartition;
 }
 
 std::string summarize_list_fault(ListFault fault, std::size_t count) {
@@ -80,9 +80,9 @@ void report_topic_list_mismatches(const ClusterContext& c, const std::string& ns
     if (names.empty()) continue;
     auto& finding = out.add_namespace(ns);
     finding.summary = summarize_list_fault(fault, names.size());
-    finding.cause = fault_cause_name(fault);
+    finding.cause = cause_of_fault(fault);
     finding.details = {
-        {"cause", fault_cause_name(fault)},
+        {"cause", name_of(finding.cause)},
         {"topics", static_cast<std::int64_t>(names.size())},
         {"names", fmt::to_string(fmt::join(std::span(names).first(std::min(names.size(), kMaxListed)), ", "))},
         {"compared_ms", now.at_ms}};
@@ -109,7 +109,7 @@ void check_empty_topics(const ClusterContext& c, const std::string& ns, const mo
   const auto min_age = find_namespace_override(c.thresholds.overrides, ns).value_or(c.thresholds.abandoned_after);
   const auto names = c.evaluation.find_topics_by_counter(ns, &results::TopicTotals::long_empty, kMaxListed);
   auto& finding = out.add_namespace(ns);
-  finding.cause = "empty_topics";
+  finding.cause = model::FindingCause::kEmptyTopics;
   finding.summary = fmt::format(
       "{} of {} topics are unloaded, look empty and have not been modified for {}, such as {}. "
       "They may be leftover metadata of deleted topics, but never-used topics look the same.",
@@ -118,7 +118,7 @@ void check_empty_topics(const ClusterContext& c, const std::string& ns, const mo
   if (totals.unknown_last_ledger > 0)
     finding.summary +=
         " Some may hold messages, because an unloaded topic does not report the size of its last ledger.";
-  finding.details = {{"cause", finding.cause},
+  finding.details = {{"cause", name_of(finding.cause)},
                      {"topics", totals.long_empty},
                      {"namespace_topics", topics},
                      {"names", fmt::to_string(fmt::join(names, ", "))}};
@@ -135,7 +135,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
 }  // namespace
 
 extern constexpr Rule kRule{
-    .name = "stale_topic_metadata",
+    .id = model::RuleId::kStaleTopicMetadata,
     .level = model::Level::kNamespace,
     .severity = model::Severity::kInfo,
     .description =

@@ -1,4 +1,4 @@
-#include "detector/storage/extra_growth.h"
+#include "detector/forecast/extra_growth.h"
 
 #include <algorithm>
 #include <vector>
@@ -17,7 +17,7 @@ double recent_extra_per_day(const UsageSeries& usage, const results::Disk& all, 
                             const history::TimeSeriesStore& store, const Thresholds& thresholds) {
   const UsageSeries unlimited = without_topics(usage, all, limited_bytes_history(store));
   const double projected = growth.unlimited_bytes_per_day * all.usage_per_new_byte;
-  const Duration day = thresholds.disk_min_history / 3;
+  const Duration day = thresholds.day();
   // `unlimited` also rises when a topic shrinks, so the disk itself must have risen as much. It may have fallen as
   // well, as when a weekly job ran.
   // The third day is a margin, because the history has no point exactly two days ago.
@@ -31,8 +31,8 @@ double recent_extra_per_day(const UsageSeries& usage, const results::Disk& all, 
 // of a single disk also follows the placement of ledgers.
 double lasting_extra_per_day(const UsageSeries& total, const results::Disk& all, const results::Growth& growth,
                              const history::TimeSeriesStore& store, const Thresholds& thresholds) {
-  const Duration day = thresholds.disk_min_history / 3;
-  const Duration week = thresholds.disk_window / 2;
+  const Duration day = thresholds.day();
+  const Duration week = thresholds.week();
   if (time_covered_by(total) < week) return 0;
   const std::vector<history::Point> limited = limited_bytes_history(store);
   const UsageSeries unlimited = without_topics(total, all, limited);

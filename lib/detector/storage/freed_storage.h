@@ -10,7 +10,7 @@
 #include "base/formats/json/json_writer.h"
 #include "model/snapshot.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::detector {
 
 // The storage that removing subscriptions frees, either predicted or measured.
 struct FreedStorage {
@@ -40,4 +40,4 @@ void write_members(formats::JsonWriter& json, const FreedStorage& freed);
 std::vector<FreedStorage> freed_in_order(const model::Snapshot& snapshot, const model::TopicView* view,
                                          const std::vector<std::string_view>& subscriptions);
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::detector

@@ -1,4 +1,4 @@
-#include "cleanup/topic_trim.h"
+#include "detector/storage/freed_storage.h"
 
 #include <algorithm>
 #include <limits>
@@ -11,7 +11,7 @@
 #include "pulsar/retention/segments.h"
 #include "pulsar/retention/view.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::detector {
 namespace {
 
 // Credits the open ledger to the removal of its last holder. `freed` has one entry for each of `subscriptions`.
@@ -87,4 +87,4 @@ std::vector<FreedStorage> freed_in_order(const model::Snapshot& snapshot, const 
   return freed;
 }
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::detector

@@ -1,0 +1,129 @@
+#include "detector/compaction/removal_outcome.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <iterator>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/units.h"
+#include "detector/bookie/disks.h"
+#include "detector/bookie/settings.h"
+#include "detector/compaction/compaction_safety.h"
+#include "detector/storage/freed_storage.h"
+#include "model/results/forecast.h"
+#include "model/snapshot.h"
+
+namespace tidemark::detector {
+namespace {
+
+using Bookies = std::span<const model::BookieView>;
+
+// Sets the outcome's disks and their average, if they lose `bytes` together.
+void add_disks(const BookieFacts& facts, Bookies registered, std::int64_t bytes, RemovalOutcome& outcome) {
+  constexpr double kMaxEqualSpread = 0.02;
+  double used_bytes = 0;
+  double size_bytes = 0;
+  for (const results::Disk& disk : list_bookie_disks(facts.bookies, /*now=*/0, facts.cluster)) {
+    if (!has_reported_size(disk) || std::ranges::count(registered, disk.bookie, &model::BookieView::name) == 0)
+      continue;
+    const double after = usage_after_freeing(disk, static_cast<double>(bytes)).value_or(disk.usage);
+    outcome.disks.push_back({.bookie = disk.bookie, .dir = disk.dir, .usage_before = disk.usage, .usage_after = after});
+    used_bytes += after * disk.size_bytes;
+    size_bytes += disk.size_bytes;
+  }
+  if (outcome.disks.empty()) return;
+  outcome.usage_after = used_bytes / size_bytes;
+  for (const auto usage : {&DiskOutcome::usage_before, &DiskOutcome::usage_after}) {
+    const auto [emptiest, fullest] = std::ranges::minmax_element(outcome.disks, {}, usage);
+    if ((*fullest).*usage - (*emptiest).*usage > kMaxEqualSpread) outcome.are_disks_unequal = true;
+  }
+}
+
+// Decides whether a compaction would rewrite the entry logs. A bookie that has not measured its live data counts with
+// all of its used space.
+void add_threshold(Bookies registered, const FreedByBookie& freed, std::int64_t deleted_bytes,
+                   RemovalOutcome& outcome) {
+  double live_bytes = 0;
+  double remaining_bytes = 0;
+  for (const model::BookieView& bookie : registered) {
+    const double used = mean_usage(bookie).value_or(0) * static_cast<double>(bookie.capacity_bytes.value_or(0));
+    const double live = bookie.live_bytes > 0 ? static_cast<double>(bookie.live_bytes.value_or(0)) : used;
+    live_bytes += live;
+    remaining_bytes += std::max(0.0, live - static_cast<double>(freed.at(bookie.name)));
+  }
+  if (live_bytes <= 0) return;
+  const model::BookieView& strictest = *std::ranges::min_element(registered, {}, compaction_threshold);
+  outcome.live_share = remaining_bytes / (live_bytes + static_cast<double>(deleted_bytes));
+  outcome.threshold_allows = outcome.live_share < compaction_threshold(strictest);
+  outcome.read_threshold = strictest.compaction.major_threshold;
+}
+
+Obstacle find_obstacle(Bookies registered, const RemovalOutcome& outcome) {
+  const auto has_usage = [](const model::BookieView& bookie) { return mean_usage(bookie).has_value(); };
+  if (std::ranges::none_of(registered, has_usage)) return Obstacle::kUsageUnknown;
+  const auto is_unread = [&](const model::BookieView& bookie) {
+    return !has_usage(bookie) || (bookie.has_admin_api() && !bookie.has_settings);
+  };
+  if (std::ranges::any_of(registered, is_unread)) return Obstacle::kBookieUnread;
+  if (!std::ranges::all_of(registered, &model::BookieView::has_admin_api)) return Obstacle::kSizeUnknown;
+  if (!outcome.compaction.refusals.empty()) return Obstacle::kCompactionUnsafe;
+  return outcome.threshold_allows ? Obstacle::kNone : Obstacle::kThresholdMaySkip;
+}
+
+// Returns what follows the freed size in a sentence.
+std::string obstacle_clause(const RemovalOutcome& outcome) {
+  switch (outcome.obstacle) {
+    case Obstacle::kUsageUnknown:
+      return "; no disk usage is known";
+    case Obstacle::kBookieUnread:
+      return "; the effect on the disks is unknown, because a bookie could not be read";
+    case Obstacle::kSizeUnknown:
+      return "; a disk estimate needs httpServerEnabled=true on the bookies";
+    case Obstacle::kCompactionUnsafe:
+      return ", but compacting the bookies is not safe yet";
+    case Obstacle::kThresholdMaySkip:
+      if (!outcome.read_threshold) return ", which may be too little for the bookies to compact";
+      return fmt::format(", which may stay on the disks with majorCompactionThreshold={}", *outcome.read_threshold);
+    case Obstacle::kNone:
+      break;
+  }
+  return {};
+}
+
+}  // namespace
+
+RemovalOutcome predict_removal(const BookieFacts& facts, const FreedStorage& freed, std::int64_t deleted_bytes) {
+  std::vector<model::BookieView> registered;
+  std::ranges::remove_copy_if(facts.bookies, std::back_inserter(registered), &model::BookieView::is_unregistered);
+  const FreedByBookie freed_by_bookie = divide_freed_bytes(facts.bookies, facts.cluster, freed.disk_bytes);
+
+  RemovalOutcome outcome;
+  outcome.freed = freed;
+  outcome.compaction = ClusterCompactionCheck(registered, freed_by_bookie, facts.earlier);
+  add_disks(facts, registered, freed.disk_bytes + deleted_bytes, outcome);
+  add_threshold(registered, freed_by_bookie, deleted_bytes, outcome);
+  outcome.obstacle = find_obstacle(registered, outcome);
+  return outcome;
+}
+
+std::string outcome_sentence(std::string_view subject, const RemovalOutcome& outcome) {
+  const FreedStorage& freed = outcome.freed;
+  const bool frees_topic_data = freed.bytes > 0 || freed.after_rollover_bytes > 0 || !freed.known;
+  const bool lowers_disks =
+      std::ranges::any_of(outcome.disks, [](const DiskOutcome& disk) { return disk.usage_after < disk.usage_before; });
+  if (outcome.is_promised() && lowers_disks) {
+    return fmt::format("{} would leave the disk about {:.0f}% full{}{}.", subject, kPercent * outcome.usage_after,
+                       outcome.are_disks_unequal ? " on average across the bookies" : "",
+                       frees_topic_data ? ", and free " + to_text(freed) : "");
+  }
+  if (!frees_topic_data) return fmt::format("{} would free no space yet.", subject);
+  return fmt::format("{} would free {}{}.", subject, to_text(freed),
+                     freed.disk_bytes > 0 ? obstacle_clause(outcome) : "");
+}
+
+}  // namespace tidemark::detector

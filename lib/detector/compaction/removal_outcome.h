@@ -1,0 +1,71 @@
+#pragma once
+// What a removal of subscriptions does to the bookies' disks, once the bookies have compacted. The scan, the plan, the
+// cleanup and the web UI all show this result. The functions do no I/O and are thread-safe.
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "detector/bookie/disks.h"
+#include "detector/compaction/compaction_safety.h"
+#include "detector/storage/freed_storage.h"
+#include "model/snapshot.h"
+
+namespace tidemark::detector {
+
+// Why no disk usage can be promised. If several apply, the first is named.
+enum class Obstacle : std::uint8_t {
+  kNone,
+  kUsageUnknown,      // no bookie reports its disk usage
+  kBookieUnread,      // the metrics or the settings of a bookie could not be read
+  kSizeUnknown,       // a bookie has no admin API
+  kCompactionUnsafe,  // see RemovalOutcome::compaction
+  kThresholdMaySkip,  // the entry logs would keep too much live data to be compacted
+};
+
+// One ledger directory. Pulsar does not say which bookie holds which ledger, so `usage_after` assumes that the disk
+// has its share of the removed data. Only the average of all disks is certain.
+struct DiskOutcome {
+  std::string bookie;
+  std::string dir;
+  double usage_before = 0;
+  double usage_after = 0;
+};
+
+struct RemovalOutcome {
+  // True if the disks are known to end at `usage_after`.
+  bool is_promised() const { return obstacle == Obstacle::kNone; }
+  // True if the data is expected to stay on the disks until the operator has changed the bookies.
+  bool stays_on_disks() const { return obstacle == Obstacle::kCompactionUnsafe || !threshold_allows; }
+
+  FreedStorage freed;
+  std::vector<DiskOutcome> disks;  // those whose size is reported
+  double usage_after = 0;          // the average of `disks`, weighted by size
+  bool are_disks_unequal = false;
+  Obstacle obstacle = Obstacle::kNone;
+  ClusterCompactionCheck compaction;
+  // The share of the entry logs that is still live after the removal. Topics share entry logs, so it applies to each.
+  double live_share = 0;
+  bool threshold_allows = true;
+  std::optional<double> read_threshold;  // the lowest majorCompactionThreshold; empty unless the bookie has reported it
+};
+
+// What a prediction needs to know of the bookies. Unregistered ones cannot be compacted, and only keep their share of
+// the data.
+struct BookieFacts {
+  std::span<const model::BookieView> bookies;
+  ClusterSize cluster;
+  EarlierByBookie earlier = {};
+};
+
+// `deleted_bytes` is data that the bookies already know as deleted, and that the outcome should include.
+RemovalOutcome predict_removal(const BookieFacts& facts, const FreedStorage& freed, std::int64_t deleted_bytes = 0);
+
+// Returns one sentence that starts with `subject`, such as "Removing them would leave the disk about 19% full and free
+// 40.0 GB."
+std::string outcome_sentence(std::string_view subject, const RemovalOutcome& outcome);
+
+}  // namespace tidemark::detector
