@@ -91,9 +91,18 @@ paths:
                   reclaimable_bytes: 640000000000
                   disks: {capacity_bytes: 4000000000000, used_bytes: 2240000000000, topic_bytes: 2000000000000,
                           deleted_bytes: 210000000000, deleted_is_estimate: false, unreferenced_bytes: 0, remainder_bytes: 30000000000}
-                  namespaces: [{name: shop/orders, topic_bytes: 1000000000000, by_cause: *causes, estimated_bytes: 0}]
-                  owners: [{name: team-checkout, topic_bytes: 1000000000000, by_cause: *causes, estimated_bytes: 0}]
-                  largest_topics: [{name: "persistent://shop/orders/created", topic_bytes: 1000000000000, by_cause: *causes, estimated_bytes: 0}]
+                  namespaces:
+                    - name: shop/orders
+                      topic_bytes: 1000000000000
+                      by_cause: *causes
+                      estimated_bytes: 0
+                      bars: &bars
+                        - {label: No consumer, needs_attention: true, bytes: 900000000000}
+                        - {label: Retention, needs_attention: false, bytes: 80000000000}
+                        - {label: Backlog, needs_attention: false, bytes: 12000000000}
+                        - {label: Acknowledged, needs_attention: false, bytes: 8000000000}
+                  owners: [{name: team-checkout, topic_bytes: 1000000000000, by_cause: *causes, estimated_bytes: 0, bars: *bars}]
+                  largest_topics: [{name: "persistent://shop/orders/created", topic_bytes: 1000000000000, by_cause: *causes, estimated_bytes: 0, bars: *bars}]
                   not_seen: []
                 findings_by_severity: {critical: 0, warning: 44, info: 9}
                 findings_by_rule:
@@ -690,7 +699,7 @@ components:
       items:
         type: object
         properties:
-          cause: {type: string}
+          cause: {type: string, description: causes.md lists the values for data on the disks.}
           object: {type: string}
           summary: {type: string, description: "At most three sentences: what to do, why, and what it loses."}
           blocks_writes: {type: boolean, description: The cause makes producers fail now.}
@@ -742,14 +751,14 @@ components:
         published_bytes_per_second: {$ref: "#/components/schemas/Series"}
         disk_after_step:
           description: >-
-            The most urgent disk after one step and a compaction. That step is the first essential removal or promised compaction.
+            The outcome of the first essential step that promises a disk usage, and the most urgent disk's growth after that step.
             Null if there is none, if the disks have room, or if the most urgent disk holds only indexes.
           type: [object, "null"]
           properties:
             step: {type: integer, description: "The position in `actions`, starting at 1."}
             bookie: {type: string}
             directory: {type: string}
-            usage_ratio: {type: number}
+            usage_ratio: {type: number, description: "The promised usage after a compaction, which is the average of the bookies."}
             ratio_per_day: {type: number}
             conditional: {type: boolean, description: The growth assumes that the remaining young backlogs keep growing.}
         first_full:
@@ -798,19 +807,19 @@ components:
         largest_topics: {$ref: "#/components/schemas/StorageShares"}
         not_seen: {type: array, items: {type: string}, description: One sentence for each part that could not be measured.}
     StorageByCause:
-      description: The values add up to `topic_bytes`. A topic's whole backlog counts toward the cause of its slowest cursor.
+      description: The values add up to `topic_bytes`. causes.md explains the keys.
       type: object
       properties:
-        pinned: {type: integer, description: Backlog of abandoned or stuck cursors.}
-        idle: {type: integer, description: Backlog of subscriptions without a consumer.}
-        lagging: {type: integer, description: Backlog of connected consumers or internal cursors.}
-        replication: {type: integer, description: Backlog of geo-replication.}
-        retention: {type: integer, description: Acknowledged data that a retention policy keeps.}
-        open_ledger: {type: integer, description: Acknowledged data that waits for a ledger rollover.}
-        partial_ledger: {type: integer, description: Acknowledged data that shares a ledger with a backlog.}
-        awaiting_trim: {type: integer, description: Acknowledged data that the broker has not deleted yet.}
-        compacted: {type: integer, description: The compacted ledgers of compacted topics.}
-        unknown: {type: integer, description: Data of topics whose cursors or policy could not be read.}
+        pinned: {type: integer}
+        idle: {type: integer}
+        lagging: {type: integer}
+        replication: {type: integer}
+        retention: {type: integer}
+        open_ledger: {type: integer}
+        partial_ledger: {type: integer}
+        awaiting_trim: {type: integer}
+        compacted: {type: integer}
+        unknown: {type: integer}
     StorageShares:
       description: The namespaces, owners or topics that store data, largest first.
       type: array
@@ -821,6 +830,12 @@ components:
           topic_bytes: {type: integer}
           by_cause: {$ref: "#/components/schemas/StorageByCause"}
           estimated_bytes: {type: integer}
+          bars:
+            description: The same bytes, divided as by the bars of `tidemark scan`. Largest first, without empty bars.
+            type: array
+            items:
+              type: object
+              properties: {label: {type: string}, needs_attention: {type: boolean}, bytes: {type: integer}}
 
     Bookie:
       type: object
