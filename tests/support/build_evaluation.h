@@ -11,6 +11,7 @@
 #include <variant>
 #include <vector>
 
+#include "detector/causes/backlog_causes.h"
 #include "detector/topic_totals.h"
 #include "model/results/builder.h"
 #include "support/poll.h"
@@ -40,7 +41,8 @@ inline void intern_names(model::CursorVerdict& verdict) {
 }
 
 // The evaluation has the topics of `poll` and those that `cursors` name, and no findings. Both may be in any order. All
-// cursors of a topic that have a model::Tie form one, whatever names it lists.
+// cursors of a topic that have a model::Tie form one, whatever names it lists. The cursors of a topic in `poll` get
+// their causes as in a real evaluation.
 inline results::Evaluation build_evaluation(std::vector<model::CursorVerdict> cursors, const Poll& poll = {}) {
   struct Input {
     std::shared_ptr<const model::TopicView> view;
@@ -65,6 +67,7 @@ inline results::Evaluation build_evaluation(std::vector<model::CursorVerdict> cu
     if (!std::ranges::is_sorted(topic.cursors, {}, &model::CursorVerdict::cursor))
       std::ranges::stable_sort(topic.cursors, {}, &model::CursorVerdict::cursor);
     topic.totals.topics = detector::compute_topic_totals({poll, view, topic.cursors});
+    if (input.view) detector::assign_backlog({poll, view, topic.cursors}, /*findings=*/{}, topic);
     builder.add(topic, model::TopicView(view));
   }
   std::move(builder).finish(poll);

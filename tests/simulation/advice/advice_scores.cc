@@ -144,7 +144,8 @@ class ClusterScorer {
       if (!action.is_essential || !action.disk_after) continue;
       const bool hides_others = action.benefit == advice::Benefit::kEndsRisk;
       const Removal removal = carry_out(scan, action, now_ + (hides_others ? kHorizon : 2 * kStep));
-      const double promised = advice::fullest_usage_after_freeing(scan.evaluation, *action.frees_bytes).value();
+      const double promised =
+          std::ranges::max(action.outcome->disks, {}, &detector::DiskOutcome::usage_after).usage_after;
       count(scores_.promised_usage, removal.usage <= promised + 0.1,
             fmt::format("the step for {} leaves {:.2f} instead of {:.2f}", action.object, removal.usage, promised));
       if (hides_others)

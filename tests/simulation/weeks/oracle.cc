@@ -118,7 +118,7 @@ void Oracle::check_topics(const testing::Poll& snapshot) {
 
 void Oracle::check_flapping(const model::Finding& finding) {
   if (finding.severity < model::Severity::kWarning) return;
-  auto& appearances = appearances_[{std::string(finding.rule), finding.subject}];
+  auto& appearances = appearances_[{std::string(finding.rule_name()), finding.subject}];
   if (std::exchange(appearances.seen_ms, poll_ms_) == poll_before_ms_) return;
   appearances.at.push_back(now_);
   while (now_ - appearances.at.front() > kFlapWindow.count()) appearances.at.pop_front();
@@ -126,7 +126,7 @@ void Oracle::check_flapping(const model::Finding& finding) {
   appearances.at.clear();
   sim::GroundTruth subject;
   subject.topic = finding.subject;
-  violations_.push_back({world_.seed(), now_, "finding is flapping", subject, std::string(finding.rule)});
+  violations_.push_back({world_.seed(), now_, "finding is flapping", subject, std::string(finding.rule_name())});
 }
 
 // True if the topic was loaded, consumed and crashed between two polls, and its daily read is not yet due. Nothing

@@ -193,7 +193,7 @@ class Run {
 
   void count_rules(const results::Evaluation& evaluation) {
     for (const auto& finding : evaluation.findings) {
-      const auto name = finding.rule + ' ' + model::name_of(finding.severity);
+      const auto name = std::string(finding.rule_name()) + ' ' + model::name_of(finding.severity);
       rules_[name].insert(finding.topic.value_or("") + ' ' + finding.subject);
     }
   }

@@ -88,14 +88,14 @@ std::string text_of(const model::Details& details, std::string_view key) {
 }
 
 std::string cause_of(const model::Finding& finding) {
-  const auto cause = text_of(finding.details, "cause");
-  return cause.empty() ? text_of(finding.details, "quota") : cause;
+  return finding.cause == model::FindingCause::kNone ? text_of(finding.details, "quota")
+                                                     : std::string(name_of(finding.cause));
 }
 
 bool is_tested(std::string_view rule) { return std::find(kRules.begin(), kRules.end(), rule) != kRules.end(); }
 
 bool matches(const model::Finding& finding, const Expectation& expected) {
-  return finding.rule == expected.rule && finding.severity == expected.severity &&
+  return finding.rule_name() == expected.rule && finding.severity == expected.severity &&
          (expected.cause.empty() || cause_of(finding) == expected.cause);
 }
 
@@ -126,7 +126,7 @@ std::string text_of(const Episodes& episodes) {
 class Alerts {
  public:
   void record(const model::Finding& finding, TimeMs at, TimeMs before) {
-    const bool per_bookie = finding.level == model::Level::kBookie && finding.rule != "disk_full_forecast";
+    const bool per_bookie = finding.level == model::Level::kBookie && finding.rule != model::RuleId::kDiskFullForecast;
     all_[per_bookie ? finding.subject : std::string()].record(at, before);
   }
 
@@ -148,10 +148,11 @@ class Checker {
   // Fails on any warning before the time `until`, while the cluster is still healthy.
   void expect_healthy(TimeMs at, const results::Evaluation& evaluation, TimeMs until) {
     for (const auto& finding : evaluation.findings) {
-      if (finding.severity == model::Severity::kInfo || at >= until || !is_tested(finding.rule)) continue;
+      if (finding.severity == model::Severity::kInfo || at >= until || !is_tested(finding.rule_name())) continue;
+      const std::string rule(finding.rule_name());
       const auto cause = cause_of(finding);
-      if (!reported_.insert(finding.rule + finding.subject + cause).second) continue;
-      fail(at, "healthy", finding.rule + " of " + finding.subject + ": " + finding.summary);
+      if (!reported_.insert(rule + finding.subject + cause).second) continue;
+      fail(at, "healthy", rule + " of " + finding.subject + ": " + finding.summary);
     }
   }
 
@@ -190,11 +191,11 @@ void run_year(const Options& options, Checker& checker, Report& report) {
     }
     std::set<std::pair<std::string, std::string>> now;
     for (const auto& finding : evaluation.findings) {
-      if (!is_tested(finding.rule)) continue;
-      if (finding.rule == "disk_full_forecast") checker.fail(at, "healthy", finding.summary);
+      if (!is_tested(finding.rule_name())) continue;
+      if (finding.rule == model::RuleId::kDiskFullForecast) checker.fail(at, "healthy", finding.summary);
       auto label = cause_of(finding);
       label += (label.empty() ? "" : " ") + std::string(model::name_of(finding.severity));
-      now.emplace(finding.rule, std::move(label));
+      now.emplace(finding.rule_name(), std::move(label));
     }
     for (const auto& [rule, label] : now) report.healthy[rule][label].record(at, before);
     before = at;
@@ -217,17 +218,18 @@ void run_leak(const Options& options, const Scenario& scenario, Checker& checker
     const auto before = std::exchange(last, at);
     if (at < kLeakBegins) return;
     for (const auto& finding : evaluation.findings) {
-      if (cause_of(finding) == "near_limit") continue;  // It has the rule name of a forecast, but does not replace one.
+      if (finding.cause == model::FindingCause::kNearLimit) continue;  // It does not replace a forecast.
       for (std::size_t i = 0; i < alerts.size(); ++i) {
         if (!matches(finding, scenario.expected[i])) continue;
         alerts[i].record(finding, at, before);
         after[i] = after[i].value_or(monitored);
       }
-      if (!is_tested(finding.rule) || finding.severity == model::Severity::kInfo) continue;
-      all[{finding.rule, finding.severity}].record(finding, at, before);
+      if (!is_tested(finding.rule_name()) || finding.severity == model::Severity::kInfo) continue;
+      const std::string rule(finding.rule_name());
+      all[{rule, finding.severity}].record(finding, at, before);
       // TidemarkDiskFullForecast also fires for the critical finding.
-      if (finding.rule == "disk_full_forecast")
-        all[{finding.rule, model::Severity::kWarning}].record(finding, at, before);
+      if (finding.rule == model::RuleId::kDiskFullForecast)
+        all[{rule, model::Severity::kWarning}].record(finding, at, before);
     }
     monitored += kPollInterval;
   });

@@ -137,13 +137,14 @@ struct ClusterBuilder : PolledCluster {
 
 // Fails if a rule displays a value but does not set the member that metrics and sorting use.
 inline void check_members_match_details(const model::Finding& finding) {
-  INFO(finding.rule << " must set a member of Finding and the detail of the same name to the same value");
+  INFO(finding.rule_name() << " must set a member of Finding and the detail of the same name to the same value");
   const auto& shown = finding.details;
-  const std::string literal_cause(shown.get<std::string_view>("cause").value_or(""));
-  CHECK(finding.cause == shown.get<std::string>("cause").value_or(literal_cause));
+  CHECK(name_of(finding.cause) == shown.get<std::string_view>("cause").value_or(""));
   CHECK(finding.owner == shown.get<std::string>("owner").value_or(""));
   const auto disk_bytes = shown.get<std::int64_t>(shown.contains("garbage_bytes") ? "garbage_bytes" : "physical_bytes");
-  const bool is_about_disks = finding.rule.starts_with("reclaim_") || finding.rule == "orphan_ledgers";
+  const bool is_about_disks = finding.rule == model::RuleId::kReclaimPending ||
+                              finding.rule == model::RuleId::kReclaimStuck ||
+                              finding.rule == model::RuleId::kOrphanLedgers;
   CHECK(finding.bytes == (is_about_disks ? disk_bytes : shown.get<std::int64_t>("bytes")));
   CHECK(finding.usage_percent == shown.get<double>("usage_percent"));
   CHECK(finding.pinned_bytes == shown.get<std::int64_t>("pinned_bytes").value_or(0));
@@ -155,7 +156,7 @@ inline std::vector<model::Finding> findings_of(const results::Evaluation& evalua
   std::vector<model::Finding> found;
   for (const auto& finding : evaluation.findings) {
     check_members_match_details(finding);
-    if (finding.rule == rule) found.push_back(finding);
+    if (finding.rule_name() == rule) found.push_back(finding);
   }
   return found;
 }

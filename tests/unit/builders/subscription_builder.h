@@ -40,7 +40,7 @@ struct SubscriptionBuilder : PolledCluster, CursorBuilder {
 
 inline bool has_finding(const results::Evaluation& evaluation, const std::string& rule) {
   return std::any_of(evaluation.findings.begin(), evaluation.findings.end(),
-                     [&](const auto& f) { return f.rule == rule; });
+                     [&](const auto& f) { return f.rule_name() == rule; });
 }
 
 }  // namespace tidemark::testing

@@ -1,6 +1,7 @@
 #include "cleanup/plan.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "cleanup/expiration_advice.h"
 #include "cleanup/plan_formats.h"
@@ -143,8 +144,7 @@ TEST_CASE("the plan estimates disk usage after a removal by dividing the freed b
   Cluster cluster;
   add_abandoned_subscriptions(cluster, kPods);
   cluster.snapshot.defaults.write_quorum = 2;
-  const auto estimate = [&] { return plan_summary(cluster.plan()).at(1); };
-  CHECK(contains(estimate(), "cannot be estimated"));
+  CHECK(cluster.plan().outcome.obstacle == detector::Obstacle::kUsageUnknown);
   for (const double usage : {0.4, 0.8}) {
     auto& bookie = cluster.snapshot.bookies.emplace_back();
     bookie.name = usage > 0.5 ? "fuller" : "emptier";
@@ -152,21 +152,12 @@ TEST_CASE("the plan estimates disk usage after a removal by dividing the freed b
     bookie.dir_usage_ratio["data"] = usage;
     bookie.capacity_bytes = 2000;
   }
-  CHECK(contains(estimate(), "It may stay as full, because with majorCompactionThreshold=0.5,"));
-  cluster.snapshot.bookies[1].compaction.major_threshold = 0.8;
-  CHECK(estimate() ==
-        "The fullest disk (fuller) is 80% full. Removal and compaction would leave it about 40% full, or less if it "
-        "holds deleted data. It stays fuller if the compaction skips entry logs that are mostly in use.");
-  cluster.snapshot.bookies[1].capacity_bytes.reset();
-  cluster.snapshot.filtered = true;
-  CHECK(contains(estimate(), "needs the disk size"));
-}
-
-TEST_CASE("disk usage after a removal is not estimated if the freed bytes are unknown") {
-  const results::Disk disk{.bookie = "bookie-1", .usage = 0.8, .usage_per_old_byte = 0.001};
-  CHECK(contains(disk_estimate_text(disk, detector::FreedStorage{}), "would leave"));
-  CHECK(contains(disk_estimate_text(disk, detector::kUnknownSize), "80% full"));
-  CHECK_FALSE(contains(disk_estimate_text(disk, detector::kUnknownSize), "would leave"));
+  const Plan plan = cluster.plan();
+  CHECK(plan.outcome.freed == plan.frees());
+  REQUIRE(plan.outcome.disks.size() == 2);
+  CHECK(std::round(100 * plan.outcome.disks[0].usage_after) == 20);
+  CHECK(std::round(100 * plan.outcome.disks[1].usage_after) == 40);
+  CHECK(plan_summary(plan).at(0).ends_with(outcome_sentence("Approving all", plan.outcome)));
 }
 
 TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
@@ -377,7 +368,7 @@ TEST_CASE("untrusted text cannot add lines to a plan, and names survive a round 
   cluster.topic(kTopic, {candidate, kept});
   cluster.snapshot.defaults.cluster = evil;
   auto& finding = cluster.findings.emplace_back();
-  finding.rule = "stale_topic_metadata";
+  finding.rule = model::RuleId::kStaleTopicMetadata;
   finding.summary = evil;
   const auto plan = cluster.plan();
   CHECK(contains(plan_yaml(plan), "\n# Stale topic metadata, not fixed by this plan"));

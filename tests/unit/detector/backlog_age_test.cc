@@ -93,7 +93,7 @@ TEST_CASE(
   CHECK(!is_plannable(verdict));
   CHECK(verdict.reconnect_wait_end_ms == kStart + 59 * kMinute);
   CHECK(evaluation.totals().pinned.reclaimable_bytes == kClosedLedgerBytes);
-  CHECK(evaluation.storage.stored[results::StorageCause::kIdle] == kBacklogBytes);
+  CHECK(evaluation.storage.stored[model::Cause::kReconnecting] == kBacklogBytes);
   const auto finding = findings_of(evaluation, "suspect").at(0);
   CHECK(finding.severity == Severity::kWarning);
   CHECK(finding.summary.starts_with("Suspect: the backlog is at least 20d old"));

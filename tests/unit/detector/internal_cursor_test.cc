@@ -108,7 +108,7 @@ TEST_CASE("a disconnected replicator is critical while a disk is filling") {
     REQUIRE(evaluation.cursors.at(0).state == State::kStalled);
     CHECK(evaluation.cursors.at(0).severity == row.severity);
     const auto found = std::find_if(evaluation.findings.begin(), evaluation.findings.end(),
-                                    [](const auto& finding) { return finding.rule == "stalled"; });
+                                    [](const auto& finding) { return finding.state == State::kStalled; });
     REQUIRE(found != evaluation.findings.end());
     CHECK(found->severity == row.severity);
     CHECK((found->summary.find("disks are forecast to fill up") != std::string::npos) ==

@@ -106,7 +106,7 @@ TEST_CASE("a silence lowers the severity but keeps the state and byte counts") {
   CHECK(evaluation.cursors.at(1).topic_reclaimable_bytes == 0);
   CHECK(evaluation.cursors.at(1).severity == Severity::kWarning);
   const auto& finding = finding_on(evaluation, "slow");
-  CHECK(finding.rule == "abandoned");
+  CHECK(finding.state == model::State::kAbandoned);
   CHECK(finding.severity == Severity::kInfo);
   CHECK(text_in(finding.details, "silence") == "read once a year");
   CHECK(finding.summary.find(". Silenced until ") != std::string::npos);
@@ -179,7 +179,7 @@ TEST_CASE("owners and silences also apply to topic findings") {
   cluster.thresholds.silences = {{.selector = by_topic(".*/orders"), .silence = {.reason = "small"}}};
   const auto evaluation = cluster.poll(kNow);
   REQUIRE(evaluation.findings.size() == 1);
-  CHECK(evaluation.findings[0].rule == "held_without_cursor");
+  CHECK(evaluation.findings[0].rule == model::RuleId::kHeldWithoutCursor);
   CHECK(text_in(evaluation.findings[0].details, "owner") == "team-shop");
   CHECK(text_in(evaluation.findings[0].details, "silence") == "small");
 }

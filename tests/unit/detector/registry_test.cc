@@ -13,15 +13,16 @@ using namespace tidemark;
 
 TEST_CASE("every rule has a unique name, documentation and one check function") {
   for (const auto* rule : detector::all_rules()) {
-    INFO(rule->name);
-    CHECK(detector::find_rule(rule->name) == rule);
-    CHECK_FALSE(model::parse_state_name(rule->name));
+    INFO(name_of(rule->id));
+    CHECK(&detector::rule_with(rule->id) == rule);
+    CHECK(model::parse_rule_name(name_of(rule->id)) == rule->id);
+    CHECK_FALSE(model::parse_state_name(name_of(rule->id)));
     CHECK(rule->description.ends_with('.'));
     CHECK(rule->needs.ends_with('.'));
     CHECK(rule->remedy.ends_with('.'));
     CHECK((rule->check_topic != nullptr || rule->check_cluster != nullptr));
   }
-  CHECK(detector::find_rule("no_such_rule") == nullptr);
+  CHECK_FALSE(model::parse_rule_name("no_such_rule"));
 }
 
 TEST_CASE("the rule reference is up to date") {
@@ -47,9 +48,9 @@ Each cursor has the first state in this table whose condition holds. States with
   }
   page << "\n## Rules\n";
   std::vector<const detector::Rule*> rules(detector::all_rules().begin(), detector::all_rules().end());
-  std::ranges::sort(rules, {}, &detector::Rule::name);
+  std::ranges::sort(rules, {}, [](const detector::Rule* rule) { return name_of(rule->id); });
   for (const auto* rule : rules) {
-    page << "\n### `" << rule->name << "`\n\n"
+    page << "\n### `" << name_of(rule->id) << "`\n\n"
          << rule->description << "\n\n- Scope: " << name_of(rule->level) << "\n- Severity: " << name_of(rule->severity)
          << "\n- Needs: " << rule->needs << "\n- Remedy: " << rule->remedy << "\n";
   }

@@ -119,12 +119,12 @@ TEST_CASE("a finding whose rule needs only broker stats is not retained in a pol
   cluster.add_cursor({.name = "sub", .mark_delete = {102, 9}});
   const auto topic = cluster.poll(kStart);
   cluster.snapshot.topics = {std::make_shared<model::TopicView>(cluster.topic)};
-  history::LastFinding grew{"growth_without_publishers", model::Severity::kInfo, kStart};
+  history::LastFinding grew{model::RuleId::kGrowthWithoutPublishers, model::Severity::kInfo, kStart};
   {
     auto walk = start_walk(cluster.history, cluster.snapshot);
     walk.observe(cluster.topic).topic.topic_level.last_findings = {grew};
   }
-  CHECK(findings_of(cluster.poll_without_data(kStart + kDay), grew.rule).empty());
+  CHECK(findings_of(cluster.poll_without_data(kStart + kDay), "growth_without_publishers").empty());
 }
 
 }  // namespace retained_findings_test

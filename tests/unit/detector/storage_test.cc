@@ -15,8 +15,8 @@ namespace {
 
 Causes causes_of(const results::StoredBytes& stored) {
   Causes causes;
-  for (const auto& cause : results::kStorageCauses) {
-    if (stored[cause.cause] != 0) causes[cause.name] = stored[cause.cause];
+  for (const auto& [name, bytes] : stored.by_size_name()) {
+    if (bytes != 0) causes[name] = bytes;
   }
   return causes;
 }
@@ -41,8 +41,8 @@ ClusterBuilder storing_small_entries() {
 }
 
 bool mentions(const results::Storage& storage, std::string_view words) {
-  return std::ranges::any_of(storage.missing_data_notes,
-                             [&](const auto& text) { return text.find(words) != std::string::npos; });
+  return std::ranges::any_of(
+      storage.notes, [&](const results::StorageNote& note) { return note.text.find(words) != std::string::npos; });
 }
 
 }  // namespace
@@ -57,7 +57,7 @@ TEST_CASE("the storage of an inspected topic is attributed to causes exactly, fr
   SECTION("a connected consumer in the open ledger, with retention") {
     cluster.ns.retention = model::Retention{.minutes = -1, .megabytes = -1};
     cluster.add_cursor({.name = "sub", .mark_delete = {103, 39}, .consumers = 1});
-    expected = {{"retention", 2000}, {"open_ledger", 400}, {"lagging", 100}};
+    expected = {{"retention", 2400}, {"lagging", 100}};
   }
   SECTION("no cursor") { expected = {{"awaiting_trim", 2000}, {"open_ledger", 500}}; }
   SECTION("a replicator") {
@@ -75,7 +75,7 @@ TEST_CASE("the storage of an inspected topic is attributed to causes exactly, fr
                                             {.id = 102, .entries = 100, .bytes = 1000},
                                             {.id = 103, .entries = 50, .bytes = 500}}};
     cluster.add_cursor({.name = "sub", .mark_delete = kCaughtUp});
-    expected = {{"retention", 1000}, {"open_ledger", 500}};
+    expected = {{"retention", 1500}};
   }
   SECTION("messages were published between the requests") {
     cluster.topic.total_bytes = 2530;
@@ -171,7 +171,7 @@ TEST_CASE("used disk space is all copies of the topic data and its entry headers
     const auto disks = storage.disks.value();
     CHECK((disks.capacity_bytes == 200'000 && disks.used_bytes == 30'000));
     CHECK((disks.topic_bytes.at_least() == 10'000 && disks.deleted_bytes == 8000 && disks.remainder_bytes == 12'000));
-    CHECK((!disks.deleted_is_estimate && storage.missing_data_notes.empty()));
+    CHECK((!disks.deleted_is_estimate && storage.notes.empty()));
   }
   SECTION("a bookie does not report deleted data") {
     cluster.add_bookie({.usage = 0.1, .capacity_bytes = 100'000});
@@ -203,8 +203,8 @@ TEST_CASE("a topic's entry headers count only toward the causes of its own data"
     view.compacted_entries = 10;
   });
   const results::TopicTotals& totals = evaluation.totals().topics;
-  CHECK(totals.disk_bytes(results::StorageCause::kOpenLedger) == 2 * 180'000);
-  CHECK(totals.disk_bytes(results::StorageCause::kCompacted) == 2 * (1'000'000 + 10 * 40));
+  CHECK(totals.disk_bytes(model::Cause::kOpenLedger) == 2 * 180'000);
+  CHECK(totals.disk_bytes(model::Cause::kCompacted) == 2 * (1'000'000 + 10 * 40));
 }
 
 TEST_CASE("the possible entry headers of an uninspected topic are not taken for orphan ledgers or deleted data") {
@@ -301,17 +301,17 @@ TEST_CASE("the data of unmonitored topics counts as remainder, not as deleted da
   }
 }
 
-// Retention keeps 2000 bytes in each partition.
+// Retention keeps 2500 bytes in each partition, including the open ledger.
 TEST_CASE("a partitioned topic gets one held_without_cursor finding once its partitions add up to the threshold") {
   auto cluster = storing_2500_bytes();
   cluster.ns.retention = model::Retention{.minutes = -1, .megabytes = -1};
   cluster.add_cursor({.name = "sub", .mark_delete = kCaughtUp, .consumers = 1});
-  cluster.thresholds.held_min_bytes = 5000;
+  cluster.thresholds.held_min_bytes = 6000;
   CHECK(findings_of(cluster.poll_partitions(kStart, 2), "held_without_cursor").empty());
   const auto findings = findings_of(cluster.poll_partitions(kStart + kMinute, 3), "held_without_cursor");
   REQUIRE(findings.size() == 1);
-  CHECK((findings[0].subject == cluster.topic.name && detail_of<std::int64_t>(findings[0], "bytes") == 6000));
-  CHECK(detail_of<std::string>(findings[0], "cause") == "retention");
+  CHECK((findings[0].subject == cluster.topic.name && detail_of<std::int64_t>(findings[0], "bytes") == 7500));
+  CHECK(findings[0].cause == model::FindingCause::kRetention);
 }
 
 }  // namespace storage_test

@@ -9,8 +9,8 @@
 namespace stored_test {
 
 using namespace tidemark;
+using model::Cause;
 using model::State;
-using results::StorageCause;
 
 namespace {
 
@@ -21,6 +21,7 @@ struct TopicStorage {
   model::CursorVerdict& add_cursor(State state, std::int64_t backlog, std::optional<model::Position> position) {
     auto& verdict = verdicts.emplace_back();
     verdict.state = state;
+    verdict.consumer_gone = state == State::kAbandoned;
     verdict.backlog_entries = backlog;
     verdict.mark_delete = position;
     return verdict;
@@ -28,7 +29,8 @@ struct TopicStorage {
 
   // Adds a cursor whose state and position were restored from the history.
   void add_restored_cursor(State state, std::int64_t backlog, std::optional<model::Position> position) {
-    add_cursor(State::kUnknown, backlog, position).last_state = state;
+    model::CursorVerdict& verdict = add_cursor(state, backlog, position);
+    verdict.last_state = std::exchange(verdict.state, State::kUnknown);
   }
 
   void sum() {
@@ -41,12 +43,13 @@ struct TopicStorage {
     totals = testing::summarized(snapshot, verdicts).totals().topics;
   }
 
-  // Returns the category to which the topic's backlog is assigned.
-  StorageCause backlog_cause() {
+  // Returns the cause to which the topic's backlog is assigned.
+  Cause backlog_cause() {
     topic.total_bytes = topic.backlog_bytes = 100;
     sum();
-    CHECK(totals.stored[totals.stored.largest_cause()] == 100);
-    return totals.stored.largest_cause();
+    const auto* largest = std::ranges::max_element(totals.stored.by_cause);
+    CHECK(*largest == 100);
+    return static_cast<Cause>(largest - totals.stored.by_cause.data());
   }
 
   model::TopicView topic;
@@ -59,43 +62,43 @@ constexpr model::Position kSecond{9, 1};
 
 }  // namespace
 
-TEST_CASE("a backlog is assigned to the category of the slowest cursor") {
+TEST_CASE("a backlog is assigned to the cause of the slowest cursor") {
   TopicStorage storage;
   SECTION("positions take precedence over backlog sizes") {
     storage.add_cursor(State::kLagging, /*backlog=*/50, kSecond);
     storage.add_cursor(State::kAckHole, /*backlog=*/3, kFirst);
-    CHECK(storage.backlog_cause() == StorageCause::kPinned);
+    CHECK(storage.backlog_cause() == Cause::kUnacknowledged);
   }
   SECTION("a restored position is used") {
     storage.add_cursor(State::kLagging, /*backlog=*/50, kSecond);
     storage.add_restored_cursor(State::kAckHole, /*backlog=*/3, kFirst);
-    CHECK(storage.backlog_cause() == StorageCause::kPinned);
+    CHECK(storage.backlog_cause() == Cause::kUnacknowledged);
   }
   SECTION("a healthy cursor without a position does not outrank a stuck one") {
     storage.add_cursor(State::kOk, /*backlog=*/70, {});
     storage.add_restored_cursor(State::kAckHole, /*backlog=*/3, kFirst);
-    CHECK(storage.backlog_cause() == StorageCause::kPinned);
+    CHECK(storage.backlog_cause() == Cause::kUnacknowledged);
   }
   SECTION("backlog sizes decide if no position is known") {
     storage.add_cursor(State::kOk, /*backlog=*/3, {});
     storage.add_cursor(State::kUnknown, /*backlog=*/50, {}).connection = model::Connection::kIdle;
-    CHECK(storage.backlog_cause() == StorageCause::kIdle);
+    CHECK(storage.backlog_cause() == Cause::kUnread);
   }
   SECTION("an unknown cursor can be the slowest") {
     storage.add_cursor(State::kLagging, /*backlog=*/50, kSecond);
     storage.add_cursor(State::kUnknown, /*backlog=*/90, {}).connection = model::Connection::kIdle;
-    CHECK(storage.backlog_cause() == StorageCause::kIdle);
+    CHECK(storage.backlog_cause() == Cause::kUnread);
   }
   SECTION("an old consumer count is ignored if the cursor's broker is unreachable") {
     auto& cursor = storage.add_cursor(State::kUnknown, /*backlog=*/50, kFirst);
     cursor.symptom = model::Symptom::kUnverified;
     cursor.consumers = 1;
-    CHECK(storage.backlog_cause() == StorageCause::kUnknown);
+    CHECK(storage.backlog_cause() == Cause::kBrokerUnread);
   }
   SECTION("readers are ignored") {
     storage.add_cursor(State::kLagging, /*backlog=*/50, kSecond);
     storage.add_cursor(State::kOk, /*backlog=*/90, kFirst).kind = model::CursorKind::kReader;
-    CHECK(storage.backlog_cause() == StorageCause::kLagging);
+    CHECK(storage.backlog_cause() == Cause::kLagging);
   }
 }
 
@@ -118,8 +121,8 @@ TEST_CASE("offloaded ledgers do not count as stored on bookies") {
         {{.id = 7, .entries = 10, .bytes = 70, .offloaded = true}, {.id = 8, .entries = 10, .bytes = 30}}};
     storage.sum();
     CHECK(storage.totals.stored.total() == 30);
-    CHECK(storage.totals.stored[StorageCause::kPinned] == row.pinned);
-    CHECK(storage.totals.stored.acknowledged() == row.kept);
+    CHECK(storage.totals.stored[Cause::kLeak] == row.pinned);
+    CHECK(storage.totals.stored.total() - storage.totals.stored.backlog() == row.kept);
   }
 }
 
@@ -133,8 +136,8 @@ TEST_CASE("the size of an unloaded topic without stats comes from its ledger met
     storage.topic.loaded = GENERATE(model::Loaded::kNo, model::Loaded::kUnknown);
     storage.sum();
     CHECK(storage.totals.stored.total() == 100);
-    CHECK(storage.totals.stored[StorageCause::kPinned] == 88);
-    CHECK(storage.totals.stored.acknowledged() == 12);
+    CHECK(storage.totals.stored[Cause::kLeak] == 88);
+    CHECK(storage.totals.stored.total() - storage.totals.stored.backlog() == 12);
   }
   SECTION("the last ledger's size is not known") {
     storage.topic.loaded = model::Loaded::kNo;

@@ -24,7 +24,7 @@ std::string rendered(const model::Snapshot& snapshot, const results::Evaluation&
 results::Evaluation sample_evaluation(const std::vector<model::CursorVerdict>& cursors = report_samples::cursors()) {
   auto evaluation = report_samples::evaluation(cursors);
   model::Finding finding;
-  finding.rule = "bookie_read_only";
+  finding.rule = model::RuleId::kBookieReadOnly;
   finding.level = model::Level::kBookie;
   finding.severity = model::Severity::kCritical;
   finding.subject = "bookie-1:8000";
@@ -40,13 +40,13 @@ TEST_CASE("the sample cluster's metrics equal their golden file") {
 }
 
 TEST_CASE("the growth of a namespace or a cause is the sum of its sources") {
-  using results::GrowthCause;
+  using model::Cause;
   constexpr results::Permanence kLasting = results::Permanence::kLasting;
   constexpr double kOneBytePerSecond = 86'400;
   results::Evaluation evaluation = report_samples::evaluation();
-  evaluation.growth.sources = {{GrowthCause::kPinned, kLasting, "beta/jobs", "nightly", 5 * kOneBytePerSecond},
-                               {GrowthCause::kPinned, kLasting, "acme/orders", "billing", 4 * kOneBytePerSecond},
-                               {GrowthCause::kRetention, kLasting, "acme/orders", "", 3 * kOneBytePerSecond}};
+  evaluation.growth.sources = {{Cause::kLeak, kLasting, "beta/jobs", "nightly", 5 * kOneBytePerSecond},
+                               {Cause::kStalled, kLasting, "acme/orders", "billing", 4 * kOneBytePerSecond},
+                               {Cause::kRetention, kLasting, "acme/orders", "", 3 * kOneBytePerSecond}};
   model::Snapshot snapshot = report_samples::snapshot();
   snapshot.cluster = "c";
   const MetricsText metrics(rendered(snapshot, evaluation));

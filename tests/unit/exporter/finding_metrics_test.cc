@@ -9,11 +9,12 @@ using model::Level;
 using model::Severity;
 using Series = std::map<std::string, double>;
 
-model::Finding finding(Level level, std::string subject, std::string rule = "r", Severity severity = Severity::kInfo) {
+model::Finding finding(Level level, std::string subject, model::RuleId rule = model::RuleId::kReclaimStuck,
+                       Severity severity = Severity::kInfo) {
   model::Finding result;
   result.level = level;
   result.subject = std::move(subject);
-  result.rule = std::move(rule);
+  result.rule = rule;
   result.severity = severity;
   return result;
 }
@@ -33,7 +34,7 @@ TEST_CASE("tidemark_finding has the labels of the affected object") {
   group.owner = "team";
   auto ns = finding(Level::kNamespace, "t/n (on broker-0:8080)");
   ns.ns = "t/n";
-  ns.cause = "unloaded";
+  ns.cause = model::FindingCause::kUnloaded;
   auto topic = finding(Level::kTopic, "persistent://t/n/x");
   topic.topic = topic.subject;
   topic.owner = "team";
@@ -47,24 +48,26 @@ TEST_CASE("tidemark_finding has the labels of the affected object") {
   };
   for (const auto& [input, labels] : cases) {
     INFO(labels);
-    CHECK(render({input}).series_of("tidemark_finding") == Series{{labels + R"(rule="r",severity="info")", 1}});
+    CHECK(render({input}).series_of("tidemark_finding") ==
+          Series{{labels + R"(rule="reclaim_stuck",severity="info")", 1}});
   }
 }
 
 TEST_CASE("tidemark_finding is limited per rule and the overflow is counted") {
-  const auto metrics = render({finding(Level::kBookie, "a", "r", Severity::kCritical), finding(Level::kBookie, "b"),
-                               finding(Level::kBookie, "c"), finding(Level::kBookie, "d", "other")},
-                              {.max_finding_series = 1});
-  CHECK(metrics.series_of("tidemark_finding") ==
-        Series{{R"(bookie="a",rule="r",severity="critical")", 1}, {R"(bookie="d",rule="other",severity="info")", 1}});
-  CHECK(metrics.series_of("tidemark_findings_overflow") == Series{{R"(rule="r",severity="critical")", 0},
-                                                                  {R"(rule="r",severity="info")", 2},
-                                                                  {R"(rule="other",severity="info")", 0}});
+  const auto metrics = render(
+      {finding(Level::kBookie, "a", model::RuleId::kReclaimStuck, Severity::kCritical), finding(Level::kBookie, "b"),
+       finding(Level::kBookie, "c"), finding(Level::kBookie, "d", model::RuleId::kReclaimPending)},
+      {.max_finding_series = 1});
+  CHECK(metrics.series_of("tidemark_finding") == Series{{R"(bookie="a",rule="reclaim_stuck",severity="critical")", 1},
+                                                        {R"(bookie="d",rule="reclaim_pending",severity="info")", 1}});
+  CHECK(metrics.series_of("tidemark_findings_overflow") == Series{{R"(rule="reclaim_stuck",severity="critical")", 0},
+                                                                  {R"(rule="reclaim_stuck",severity="info")", 2},
+                                                                  {R"(rule="reclaim_pending",severity="info")", 0}});
 }
 
 TEST_CASE("findings with identical labels share one series") {
   const auto metrics = render({finding(Level::kBookie, "a"), finding(Level::kBookie, "a")});
-  CHECK(metrics.series_of("tidemark_finding") == Series{{R"(bookie="a",rule="r",severity="info")", 2}});
+  CHECK(metrics.series_of("tidemark_finding") == Series{{R"(bookie="a",rule="reclaim_stuck",severity="info")", 2}});
 }
 
 }  // namespace finding_metrics_test

@@ -81,7 +81,7 @@ TEST_CASE("docs/reference/metrics.md is current") {
     auto& finding = evaluation.findings.emplace_back();
     finding.level = level;
     finding.subject = "host";
-    finding.cause = "pinned";
+    finding.cause = model::FindingCause::kPinned;
   }
   exporter::CardinalityLimiter limiter;
   const auto snapshot = report_samples::snapshot();

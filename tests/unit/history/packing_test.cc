@@ -58,7 +58,8 @@ void set_evaluation(CursorHistory& history, TimeMs now, std::int64_t number) {
                                         /*in_flight=*/0);
   const history::ExpiredCounter expired{now, 3, number};
   history.rules = {{expired, now - 1, now - 2}, {expired, number, 1, number, 2, now - 3}, {4, now - 4}};
-  history.verdict.findings = {{"dangling_position", static_cast<model::Severity>(number % 3), now - number}};
+  history.verdict.findings = {
+      {model::RuleId::kDanglingPosition, static_cast<model::Severity>(number % 3), now - number}};
 }
 
 }  // namespace

@@ -22,7 +22,7 @@ TEST_CASE("the remedy for a protected subscription is to keep it") {
   const model::Snapshot snapshot = report_samples::snapshot();
   const results::Evaluation evaluation = report_samples::evaluation();
   const advice::Situation situation{snapshot, evaluation};
-  model::Finding finding = *std::ranges::find(evaluation.findings, "abandoned", &model::Finding::rule);
+  model::Finding finding = *std::ranges::find(evaluation.findings, model::State::kAbandoned, &model::Finding::state);
   CHECK_FALSE(advice::describe_remedy(situation, finding).starts_with("Keep"));
   finding.is_protected = true;
   CHECK(advice::describe_remedy(situation, finding).starts_with("Keep"));

@@ -45,14 +45,13 @@ std::string names(const std::string& json) {
 }  // namespace
 
 TEST_CASE("the JSON for an empty cluster has all top-level fields") {
-  CHECK(
-      findings_json({}) ==
-      R"({"at_ms":0,"actions":[],"cursors":[],"findings":[],"removed":[],"storage":{"topic_bytes":0,"by_cause":{"pinned":0,"idle":0,)"
-      R"("lagging":0,"replication":0,"retention":0,"open_ledger":0,"partial_ledger":0,"awaiting_trim":0,)"
-      R"("compacted":0,"unknown":0},)"
-      R"("estimated_bytes":0,"unmeasured_topics":0,"unmeasured_last_ledgers":0,"reclaimable_bytes":null,)"
-      R"("disks":null,"namespaces":[],"owners":[],"largest_topics":[],"not_seen":[]},)"
-      R"("coverage":{"listed":0,"evaluated":0,"unknown":0,"unattributed_ledgers":null,"by_namespace":{}}})");
+  CHECK(findings_json({}) ==
+        R"({"at_ms":0,"actions":[],"cursors":[],"findings":[],"removed":[],"storage":{"topic_bytes":0,"by_cause":{)"
+        R"("awaiting_trim":0,"compacted":0,"idle":0,"lagging":0,"open_ledger":0,"partial_ledger":0,"pinned":0,)"
+        R"("replication":0,"retention":0,"unknown":0},)"
+        R"("estimated_bytes":0,"unmeasured_topics":0,"unmeasured_last_ledgers":0,"reclaimable_bytes":null,)"
+        R"("disks":null,"namespaces":[],"owners":[],"largest_topics":[],"not_seen":[]},)"
+        R"("coverage":{"listed":0,"evaluated":0,"unknown":0,"unattributed_ledgers":null,"by_namespace":{}}})");
 }
 
 TEST_CASE("the JSON contains every field of a cursor") {

@@ -101,7 +101,7 @@ void add_findings(const std::vector<CursorVerdict>& verdicts, results::Evaluatio
     const auto state = verdict.state == State::kUnknown ? verdict.last_state.value_or(State::kOk) : verdict.state;
     if (!model::descriptor_of(state).is_finding) continue;
     model::Finding finding;
-    finding.rule = model::name_of(state);
+    finding.state = state;
     finding.severity = verdict.severity;
     finding.topic = verdict.topic;
     finding.cursor = verdict.cursor;
@@ -117,7 +117,7 @@ void add_findings(const std::vector<CursorVerdict>& verdicts, results::Evaluatio
     out.findings.push_back(std::move(finding));
   }
   model::Finding held;
-  held.rule = "held_without_cursor";
+  held.rule = model::RuleId::kHeldWithoutCursor;
   held.level = model::Level::kTopic;
   held.topic = kEvents + "1";
   held.subject = *held.topic;
@@ -217,7 +217,7 @@ results::Evaluation evaluation(const std::vector<CursorVerdict>& verdicts) {
                                        .deleted_is_estimate = false,
                                        .unreferenced_bytes = {},
                                        .remainder_bytes = 1000};
-  out.growth.sources = {{results::GrowthCause::kPinned, results::Permanence::kLasting, "acme/orders", "billing", 1100}};
+  out.growth.sources = {{model::Cause::kLeak, results::Permanence::kLasting, "acme/orders", "billing", 1100}};
   out.coverage = {.listed = 7, .evaluated = 5, .unknown = 2};
   out.removed.push_back({.topic = "persistent://acme/orders/old",
                          .cursor = "a",

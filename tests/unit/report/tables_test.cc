@@ -62,10 +62,10 @@ TEST_CASE("the table shows groups, subscriptions, other findings and coverage") 
     INFO(billing);
     CHECK(contains(billing, cell));
   }
-  CHECK(contains(
-      text,
-      "no consumer is connected to 1 of 2 partitions. Pins 5.0 kB; abandoned on 1 of 2 partitions; owner payments."));
-  CHECK(contains(text, "Pins 800 B; only message TTL advances the cursor."));
+  CHECK(contains(text,
+                 "no consumer is connected to 1 of 2 partitions. Pins 5.0 kB. Details: abandoned on 1 of 2 partitions; "
+                 "owner payments."));
+  CHECK(contains(text, "Pins 800 B. Details: only message TTL advances the cursor."));
   CHECK(contains(line_with(text, {"nightly"}), "abandoned (last known)"));
   CHECK(contains(line_with(text, {"pulsar.repl.eu"}), ">= 9d"));
   std::size_t previous = 0;
@@ -189,26 +189,26 @@ TEST_CASE("a truncated section keeps the largest rows and each kind of warning")
 
 TEST_CASE("the short report describes each other warning once, and leaves out the findings that are not warnings") {
   results::Evaluation evaluation;
-  const auto add = [&](const std::string& cause, std::int64_t bytes, model::Severity severity) {
+  const auto add = [&](model::FindingCause cause, std::int64_t bytes, model::Severity severity) {
     model::Finding& finding = evaluation.findings.emplace_back();
-    finding.rule = "some_rule";
+    finding.rule = model::RuleId::kHeldWithoutCursor;
     finding.subject = "topic-" + std::to_string(bytes);
-    finding.summary = "It has the cause " + cause + ".";
+    finding.summary = "It has the cause " + std::string(name_of(cause)) + ".";
     finding.cause = cause;
     finding.bytes = bytes;
     finding.severity = severity;
   };
-  for (const auto bytes : {1, 9, 2}) add("common", bytes, model::Severity::kWarning);
-  add("rare", 5, model::Severity::kCritical);
-  add("harmless", 7, model::Severity::kInfo);
+  for (const auto bytes : {1, 9, 2}) add(model::FindingCause::kUnloaded, bytes, model::Severity::kWarning);
+  add(model::FindingCause::kReader, 5, model::Severity::kCritical);
+  add(model::FindingCause::kBoundary, 7, model::Severity::kInfo);
   const std::string text = table_of(evaluation, {});
   CHECK(contains(
       text,
-      "Other warnings\n  topic-5: It has the cause rare.\n  topic-9 (and 2 similar): It has the cause common.\n"));
-  CHECK_FALSE(contains(text, "some_rule"));
-  CHECK_FALSE(contains(text, "harmless"));
+      "Other warnings\n  topic-5: It has the cause reader.\n  topic-9 (and 2 similar): It has the cause unloaded.\n"));
+  CHECK_FALSE(contains(text, "held_without_cursor"));
+  CHECK_FALSE(contains(text, "boundary"));
   CHECK(contains(table_of(evaluation), "topic-1 "));
-  CHECK(contains(table_of(evaluation), "harmless"));
+  CHECK(contains(table_of(evaluation), "boundary"));
 }
 
 TEST_CASE("the table lists polling errors") {

@@ -17,6 +17,12 @@ using model::Severity;
 inline constexpr double kNever = results::kUnlimited;
 inline constexpr std::int64_t kDaySeconds = 86400;
 
+struct TestCursor {
+  std::string name;
+  double backlog_days = 0;
+  std::function<void(model::CursorView&)> edit = [](auto&) {};
+};
+
 // A topic with a ledger for every four hours. Days count from kStart.
 struct TestTopic {
   std::string name = "orders";
@@ -28,6 +34,7 @@ struct TestTopic {
   std::function<void(model::NamespaceView&)> set_policies = [](auto&) {};
   std::function<void(model::Ledger&)> edit_ledger = [](auto&) {};
   std::function<void(model::CursorView&)> edit_cursor = [](auto&) {};
+  std::vector<TestCursor> other_cursors = {};
   bool has_only_broker_stats = false;
   bool has_rate = true;                       // false if the producers connect too briefly for the broker's rate
   std::optional<std::int64_t> bytes_in = {};  // the broker's counter of published bytes; defaults to the stored size
@@ -36,11 +43,12 @@ struct TestTopic {
 };
 
 // By default, two bookies of 100 GB are 86% full. The unconsumed backlog of the subscription 'crm-sync' adds 3 GB per
-// day to each, so they reach their limit of 95% in three days.
+// day to each, so they reach their limit of 95% in three days. They keep compacting when they are nearly full.
 struct TestCluster : ClusterBuilder {
   std::vector<TestTopic> topics{{}};
   double usage = 0.86;
-  double imbalance = 0;  // the first disk has this much more usage, and the second this much less
+  double imbalance = 0;    // the first disk has this much more usage, and the second this much less
+  OptionalTime loaded_ms;  // if set, the subscriptions without a consumer have had none since then
 
   TestCluster() {
     snapshot.cluster = "west";
@@ -50,6 +58,8 @@ struct TestCluster : ClusterBuilder {
       auto& view = snapshot.bookies.emplace_back(testing::bookie(1));
       view.name = name;
       view.capacity_bytes = 100 * kGb;
+      view.has_settings = true;
+      view.compaction.forced_when_full = true;
     }
   }
 
@@ -107,6 +117,17 @@ struct TestCluster : ClusterBuilder {
       cursor.load.rate_out = topic.rate_in * spec.consumed_share.value_or(0);
       spec.edit_cursor(cursor);
     }
+    for (const TestCursor& other : spec.other_cursors) {
+      const auto first = std::llround((spec.stored_days - other.backlog_days) * 6);
+      auto& cursor = add_cursor({.name = other.name, .mark_delete = {first, -1}});
+      cursor.backlog_entries = topic.ledgers.sums_from(first).entries;
+      topic.backlog_bytes = std::max(*topic.backlog_bytes, topic.ledgers.sums_from(first).bytes);
+      other.edit(cursor);
+    }
+    if (loaded_ms) topic.epoch_started_ms = loaded_ms;
+    for (model::CursorView& cursor : topic.cursors) {
+      if (loaded_ms && cursor.consumers == 0) cursor.type = "None";
+    }
     broker_stats_only = spec.has_only_broker_stats;
     if (broker_stats_only) topic.ledgers = {}, topic.stats_at_ms = topic.internal_stats_at_ms = std::nullopt;
     const auto view = fetch(now);
@@ -117,6 +138,11 @@ struct TestCluster : ClusterBuilder {
     if (spec.backlog_bytes) view->backlog_bytes = spec.backlog_bytes;
     snapshot.topics.push_back(view);
   }
+};
+
+// A TestCluster in which a plan no longer waits for consumers to reconnect, so that an old backlog is a leak.
+struct LeakingCluster : TestCluster {
+  LeakingCluster() { loaded_ms = kStart - 2 * kHour; }
 };
 
 // A limit of -1 means unlimited, as in Pulsar.

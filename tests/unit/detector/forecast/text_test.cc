@@ -8,8 +8,8 @@ TEST_CASE("if other files use most of a disk, the text keeps the doubt and drops
   TestCluster cluster;
   cluster.topics = {{.stored_days = 1, .backlog_days = {}, .set_policies = retention({.days = 1})}};
   const auto evaluation = cluster.scan();
-  CHECK(detector::outlook_text(cluster.snapshot, evaluation, evaluation.disks.at(0)) == "There is no forecast.");
-  CHECK(detector::caveats_text(evaluation, evaluation.disks.at(0)).ends_with("may still fill."));
+  CHECK(detector::outlook_text(cluster.snapshot, evaluation, evaluation.disks.at(0)) ==
+        "There is no forecast. The growth rate is unknown for 97% of the stored data, so a disk may still fill.");
 }
 
 TEST_CASE("if a topic's growth is unknown, a distant disk-full date is omitted and a near one gets a caveat") {
@@ -18,7 +18,7 @@ TEST_CASE("if a topic's growth is unknown, a distant disk-full date is omitted a
   cluster.topics[1].edit_ledger = [](model::Ledger& ledger) { ledger.offloaded = ledger.id < 240; };
   const auto distant = cluster.scan();
   CHECK(days_left(distant) == kNever);
-  CHECK(distant.growth.caveat.find("is unknown") != std::string::npos);
+  CHECK(distant.disks.at(0).caveat == results::Caveat::kUnknownGrowth);
 
   cluster.topics[0].gb_per_day = 1;
   const auto near = cluster.scan(0.001);
@@ -47,19 +47,21 @@ TEST_CASE("the forecast for a disk above its 95% limit says that the bookie is r
   CHECK(says(cluster.scan(), "disk_full_forecast", "At the current traffic, read-only now."));
 }
 
+// The backlog of 'crm-sync' is too young to be sure of. The unlimited retention of 'archive' fills the disks anyway.
 TEST_CASE("a forecast states its condition only if that changes the time left") {
-  TestCluster cluster;
-  cluster.topics = {{.stored_days = 6, .backlog_days = 6}};
-  const auto evaluation = cluster.scan();
-  results::DiskForecast disk = evaluation.disks.at(0);
-  REQUIRE(disk.assumption == results::Assumption::kYoungBacklogsGrow);
-  disk.full_ms = kStart + 59 * kHour;
-  disk.optimistic_full_ms = kStart + 61 * kHour;
-  CHECK(detector::outlook_text(cluster.snapshot, evaluation, disk) ==
-        "At the current traffic, read-only in about 2.5 days.");
-  disk.optimistic_full_ms = kStart + 4 * kDay;
-  CHECK(detector::outlook_text(cluster.snapshot, evaluation, disk) ==
-        "If 'crm-sync' does not return, read-only in about 2.5 days. Otherwise, it still fills in about 4 days.");
+  const auto outlook = [](double backlog_gb_per_day, double retained_gb_per_day) {
+    TestCluster cluster;
+    cluster.topics = {{.gb_per_day = backlog_gb_per_day, .stored_days = 6, .backlog_days = 6},
+                      {.name = "archive",
+                       .gb_per_day = retained_gb_per_day,
+                       .backlog_days = {},
+                       .set_policies = unlimited_retention()}};
+    const Evaluated evaluation = cluster.scan();
+    return detector::outlook_text(cluster.snapshot, evaluation, evaluation.disks.at(0));
+  };
+  CHECK(outlook(0.1, 3.5) == "At the current traffic, read-only in about 2.5 days.");
+  CHECK(outlook(3, 3) ==
+        "If 'crm-sync' does not return, read-only in about 36 hours. Otherwise, it still fills in about 3 days.");
 }
 
 TEST_CASE("a disk is called safe only if nearly all growth is known, or it is less than half full") {
@@ -70,7 +72,7 @@ TEST_CASE("a disk is called safe only if nearly all growth is known, or it is le
     cluster.usage = usage;
     const Evaluated evaluation = cluster.scan();
     const bool is_safe = detector::disks_are_safe_for_now(evaluation);
-    if (!is_safe) CHECK_FALSE(detector::caveats_text(evaluation, evaluation.disks.at(0)).empty());
+    if (!is_safe) CHECK(evaluation.disks.at(0).caveat != results::Caveat::kNone);
     return is_safe;
   };
   SECTION("5% is other data") { CHECK(is_safe_at(0.63)); }
@@ -97,7 +99,8 @@ TEST_CASE("traffic that is too new to extrapolate keeps the doubt") {
                     {.name = "events", .gb_per_day = 2.3, .backlog_days = {}, .set_policies = retention({.days = 20})}};
   cluster.topic.metadata_created_ms = kStart - 6 * kHour;
   const Evaluated evaluation = cluster.scan();
-  CHECK(detector::outlook_text(cluster.snapshot, evaluation, evaluation.disks.at(0)) == "There is no forecast.");
+  CHECK(days_left(evaluation) == kNever);
+  CHECK(evaluation.disks.at(0).caveat == results::Caveat::kShortHistory);
   CHECK_FALSE(detector::disks_are_safe_for_now(evaluation));
 }
 
@@ -107,6 +110,7 @@ TEST_CASE("an earlier date is added with its assumption") {
   results::DiskForecast disk = evaluation.disks.at(0);
   disk.assumption = results::Assumption::kRiseContinues;
   disk.full_ms = kStart + 6 * kDay;
+  disk.caveat = results::Caveat::kEarlierDate;
   CHECK(detector::outlook_text(cluster.snapshot, evaluation, disk)
             .ends_with("6 days. At the current traffic, it fills in about 3 days."));
 }

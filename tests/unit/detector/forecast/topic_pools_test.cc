@@ -49,7 +49,8 @@ TEST_CASE("a momentary rate shows that retention is still filling only if the br
     cluster.topics[0].bytes_in = kGb;
     const Evaluated evaluation = cluster.scan();
     CHECK(days_left(evaluation) == kNever);
-    CHECK(evaluation.growth.caveat.starts_with("The growth rate is unknown for 100%"));
+    CHECK(evaluation.growth.omission == results::Caveat::kUnknownGrowth);
+    CHECK(evaluation.growth.omitted_share > 0.99);
   }
 }
 

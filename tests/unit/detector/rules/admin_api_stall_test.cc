@@ -98,7 +98,7 @@ TEST_CASE("admin_api_stall reports the metadata store from the second poll of an
   for (int outage = 0; outage < 2; ++outage) {
     symptom = "the brokers respond, but cannot read it";
     CHECK(cluster.findings_after({.polls = 1, .p90_ms = 10}).empty());
-    CHECK(cluster.findings_after({.polls = 1, .p90_ms = 10}).at(0).cause == "metadata_store");
+    CHECK(cluster.findings_after({.polls = 1, .p90_ms = 10}).at(0).cause == model::FindingCause::kMetadataStore);
     symptom.clear();
     CHECK(cluster.findings_after({.polls = 1, .p90_ms = 10}).empty());
   }

@@ -8,7 +8,7 @@ using namespace tidemark::testing;
 
 namespace {
 
-bool is_near_limit(const model::Finding& finding) { return finding.cause == "near_limit"; }
+bool is_near_limit(const model::Finding& finding) { return finding.cause == model::FindingCause::kNearLimit; }
 
 }  // namespace
 
@@ -20,6 +20,8 @@ TEST_CASE("a disk near its limit is reported from one sample") {
   const std::string unknown = " There is not enough history for a forecast.";
   const std::vector<Row> rows{
       {[](auto&) {}, "Disk is 92.0% full. It is close to its limit of 95%." + unknown},
+      {[](auto& b) { b.has_settings = false; },
+       "Disk is 92.0% full. It is close to its limit of 95% (assumed)." + unknown},
       {[](auto& b) { b.dir_usage_ratio["_a"] = 0.899; }, ""},
       {[](auto& b) { b.usage_threshold = 0.98; }, ""},
       {[](auto& b) { b.dir_usage_ratio["_a"] = 0.76, b.usage_threshold = 0.8; },
@@ -34,6 +36,7 @@ TEST_CASE("a disk near its limit is reported from one sample") {
   for (const auto& row : rows) {
     FullBookie cluster;
     cluster.bookie().capacity_bytes.reset();
+    cluster.bookie().has_settings = true;
     row.change(cluster.bookie());
     const auto found = cluster.findings_after_polls(1, "disk_full_forecast");
     CHECK((found.empty() ? "" : found[0].summary) == row.summary);

@@ -59,7 +59,7 @@ TEST_CASE("expiration_ineffective fires if topic loads keep restarting the expir
     if (found.empty()) continue;
     CHECK(found[0].severity == model::Severity::kWarning);
     CHECK(found[0].ns == "acme/shop");
-    CHECK(detail_of<std::string>(found[0], "cause") == "reloaded");
+    CHECK(found[0].cause == model::FindingCause::kReloaded);
     CHECK(detail_of<std::int64_t>(found[0], "reloads") == 5);
     CHECK(detail_of<std::int64_t>(found[0], "subscriptions") == 1);
     CHECK(detail_of<std::string>(found[0], "worst_cursor") == "sub");
@@ -106,13 +106,13 @@ TEST_CASE("unloaded topics and replicated subscriptions never expire, on any ver
     unloaded.topic.loaded = model::Loaded::kNo;
     auto found = unloaded.findings_after({.hours = 25});
     REQUIRE(found.size() == 1);
-    CHECK(detail_of<std::string>(found[0], "cause") == "unloaded");
+    CHECK(found[0].cause == model::FindingCause::kUnloaded);
     CHECK(found[0].summary.ends_with("because brokers do not check unloaded topics."));
     ExpiringSubscription replicated(version);
     replicated.cursor.replicated = true;
     found = replicated.findings_after({.hours = 25});
     REQUIRE(found.size() == 1);
-    CHECK(detail_of<std::string>(found[0], "cause") == "replicated");
+    CHECK(found[0].cause == model::FindingCause::kReplicated);
     CHECK(found[0].summary.ends_with("because replicated subscriptions never expire."));
   }
 }

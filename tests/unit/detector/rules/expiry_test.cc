@@ -28,8 +28,8 @@ void observe(history::RuleMemory& memory, TimeMs at, const Sample& sample, const
   const detector::Thresholds thresholds;
   history::CursorHistory history;
   history.backlog.has_ttl = true;
-  for (const auto* rule : {"ttl_overdue", "delayed_outlives_ttl"})
-    detector::find_rule(rule)->update_cursor({snapshot, seen.topic, seen.cursor, history, thresholds}, memory);
+  for (const model::RuleId rule : {model::RuleId::kTtlOverdue, model::RuleId::kDelayedOutlivesTtl})
+    detector::rule_with(rule).update_cursor({snapshot, seen.topic, seen.cursor, history, thresholds}, memory);
 }
 
 }  // namespace

@@ -70,10 +70,7 @@ struct FullBookie : ClusterBuilder {
 
 inline std::string cause(const std::vector<model::Finding>& found) {
   if (found.empty()) return "";
-  for (const auto& [name, value] : found.front().details) {
-    if (name == "cause") return std::get<std::string>(value);
-  }
-  return "none";
+  return found.front().cause == model::FindingCause::kNone ? "none" : std::string(name_of(found.front().cause));
 }
 
 }  // namespace tidemark::testing

@@ -16,7 +16,7 @@ constexpr const char* kRule = "held_without_cursor";
 std::map<std::string, std::int64_t> held_bytes(const results::Evaluation& evaluation) {
   std::map<std::string, std::int64_t> causes;
   for (const auto& finding : findings_of(evaluation, kRule)) {
-    causes[detail_of<std::string>(finding, "cause").value()] += detail_of<std::int64_t>(finding, "bytes").value();
+    causes[std::string(name_of(finding.cause))] += detail_of<std::int64_t>(finding, "bytes").value();
   }
   return causes;
 }
@@ -156,7 +156,7 @@ TEST_CASE("an open ledger below held_min_bytes has no finding but counts in the 
   cluster.add_cursor({.name = "sub", .mark_delete = kCaughtUp});
   const auto evaluation = cluster.poll(kStart);
   CHECK(held_bytes(evaluation).empty());
-  CHECK(evaluation.storage.stored[results::StorageCause::kOpenLedger] == 500);
+  CHECK(evaluation.storage.stored[model::Cause::kOpenLedger] == 500);
 }
 
 TEST_CASE("an unloaded topic keeps its acknowledged ledgers") {

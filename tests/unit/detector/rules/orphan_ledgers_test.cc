@@ -107,9 +107,9 @@ TEST_CASE("orphan ledgers are unconfirmed until two scans are an hour apart") {
     return findings_of(evaluated(before, ledger_scan(kSecond, {item})), "orphan_ledgers").at(0).cause;
   };
   CHECK(findings_of(evaluated(nullptr, nullptr), "orphan_ledgers").empty());
-  CHECK(cause_after(nullptr) == "unconfirmed");
-  CHECK(cause_after(ledger_scan(kSecond - kHour + 1, {item})) == "unconfirmed");
-  CHECK(cause_after(ledger_scan(kSecond - kHour, {item})).empty());
+  CHECK(cause_after(nullptr) == model::FindingCause::kUnconfirmed);
+  CHECK(cause_after(ledger_scan(kSecond - kHour + 1, {item})) == model::FindingCause::kUnconfirmed);
+  CHECK(cause_after(ledger_scan(kSecond - kHour, {item})) == model::FindingCause::kNone);
 }
 
 TEST_CASE("orphan ledgers are reported in one finding, largest first") {
@@ -178,15 +178,15 @@ TEST_CASE("live data that may be offloaded ledgers is not taken for deleted data
     bookie.live_bytes = 82'880;
     const auto found = findings_of(cluster.poll(kStart), "orphan_ledgers");
     REQUIRE(found.size() == 1);
-    CHECK(found[0].cause == "offloaded");
+    CHECK(found[0].cause == model::FindingCause::kOffloaded);
     CHECK(found[0].summary.starts_with("Up to 40% of the bookies' data may be ledgers that are marked as offloaded"));
     CHECK(detail_of<std::string>(found[0], "largest_offloaded_topic") == cluster.topic.name);
   }
   SECTION("the bookies hold more than the ledger can explain") {
     bookie.live_bytes = 182'880;
-    std::map<std::string, std::int64_t> bytes_by_cause;
+    std::map<std::string_view, std::int64_t> bytes_by_cause;
     for (const model::Finding& finding : findings_of(cluster.poll(kStart), "orphan_ledgers"))
-      bytes_by_cause[finding.cause] = detail_of<std::int64_t>(finding, "physical_bytes").value();
+      bytes_by_cause[name_of(finding.cause)] = detail_of<std::int64_t>(finding, "physical_bytes").value();
     CHECK(bytes_by_cause["offloaded"] == 80'859);  // with the mean header share of both ledgers
     CHECK(bytes_by_cause[is_listed ? "uncollected" : "unlisted"] == 100'000);
   }

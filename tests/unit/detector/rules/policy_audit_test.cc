@@ -19,7 +19,7 @@ Causes causes(ClusterBuilder& cluster) {
     CHECK(finding.level == model::Level::kNamespace);
     CHECK(finding.severity == model::Severity::kInfo);
     CHECK(finding.subject == "acme/shop");
-    found.insert(detail_of<std::string>(finding, "cause").value());
+    found.insert(std::string(name_of(finding.cause)));
   }
   return found;
 }

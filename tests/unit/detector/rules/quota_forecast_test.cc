@@ -230,7 +230,7 @@ TEST_CASE("a reached quota stays a warning while its topic is unloaded") {
     REQUIRE(found.size() == 1);
     CHECK(detail_of<bool>(found[0], "reached") == true);
     CHECK(found[0].severity == model::Severity::kWarning);
-    CHECK(found[0].cause.empty());
+    CHECK(found[0].cause == model::FindingCause::kNone);
   }
 }
 

@@ -24,9 +24,10 @@ struct Cluster {
   int namespace_ensemble = 0;  // overrides the default unless it is 0
   bool stores_entries = true;  // the broker counts the published messages in either case
   int bookie_status = kWritable;
+  bool lists_bookies = false;  // the last bookie lists all three as writable
 
   // Runs one poll per minute. Returns a letter for the writable_bookies_low finding of each: '.' for none, 'w' for a
-  // warning, 'u' for an unconfirmed outage and 'C' for a confirmed one.
+  // warning, 'u' for a critical finding whose cause is unconfirmed, and 'C' for a confirmed outage.
   std::string poll(int minutes) {
     std::string letters;
     for (int i = 0; i < minutes; ++i) letters += poll_once();
@@ -76,13 +77,21 @@ struct Cluster {
     for (int index = 0; const std::string& name : inventory_.options().bookies)
       respond(model::Target::kBookie, name, pulsar::Endpoint::kBookieMetrics, metrics, index++ >= silent_bookies);
 
+    if (lists_bookies) {
+      for (const bool read_only : {false, true}) {
+        const std::string list =
+            read_only ? "{}" : R"({"bookie-0:3181":null,"bookie-1:3181":null,"bookie-2:3181":null})";
+        const std::string path = pulsar::bookies_registered_path(read_only);
+        REQUIRE(inventory_.ingest({now_, model::Target::kBookie, "bookie-2:8000", path, 200, list}).has_value());
+      }
+    }
     evaluator_.snapshot = *end_poll(inventory_);
     const Evaluated evaluation = evaluator_.poll_without_data(now_);
     outage = evaluation.outage.value_or(results::Outage{}).cause;
     const std::vector<model::Finding> found = findings_of(evaluation, "writable_bookies_low");
     if (found.empty()) return '.';
     if (found[0].severity == model::Severity::kWarning) return 'w';
-    return found[0].cause == "unconfirmed" ? 'u' : 'C';
+    return found[0].cause == model::FindingCause::kUnconfirmed ? 'u' : 'C';
   }
 
   testing::Inventory inventory_{options()};
@@ -107,24 +116,31 @@ TEST_CASE("a blocked metrics port is no outage while topics grow, but a later fa
   CHECK(cluster.poll(2) == "uu");
 }
 
-TEST_CASE("on an idle cluster, bookies that time out are an outage only once a write fails") {
+TEST_CASE("on an idle cluster, silent bookies are a warning until a write fails") {
   Cluster cluster;
   cluster.publishes = false;
-  cluster.times_out = true;
+  cluster.times_out = GENERATE(false, true);
   REQUIRE(cluster.poll(3) == "...");
+
   cluster.silent_bookies = GENERATE(2, 3);
-  CHECK(cluster.poll(60) == std::string(60, '.'));
+  CHECK(cluster.poll(60) == "..." + std::string(57, 'w'));
+
   cluster.publishes = true;
   cluster.stores_entries = false;
   CHECK(cluster.poll(2) == "uu");
 }
 
-TEST_CASE("killed bookies are an unconfirmed outage on an idle cluster too") {
+TEST_CASE("silent bookies that another bookie lists as writable have no finding") {
   Cluster cluster;
   cluster.publishes = false;
+  cluster.lists_bookies = true;
   REQUIRE(cluster.poll(3) == "...");
-  cluster.silent_bookies = 3;
-  CHECK(cluster.poll(5) == "...uu");
+
+  cluster.silent_bookies = GENERATE(1, 2);
+  CHECK(cluster.poll(10) == std::string(10, '.'));
+
+  cluster.lists_bookies = false;
+  CHECK(cluster.poll(1) == "w");
 }
 
 TEST_CASE("with mixed ensemble sizes, only the writes that need a silent bookie show that it is up") {
@@ -139,7 +155,7 @@ TEST_CASE("with mixed ensemble sizes, only the writes that need a silent bookie 
     cluster.namespace_ensemble = 1;
     REQUIRE(cluster.poll(3) == "...");
     cluster.silent_bookies = 2;
-    CHECK(cluster.poll(5) == "...uu");
+    CHECK(cluster.poll(5) == "...ww");
   }
 }
 

@@ -84,6 +84,22 @@ TEST_CASE("ttl_overdue fires one expiry check after the TTL") {
   }
 }
 
+TEST_CASE("ttl_overdue stays after its topic is unloaded") {
+  SubscriptionWithTtl cluster;
+  cluster.close_ledgers(kStart - 2 * kTtl);
+  cluster.poll(kStart);
+  REQUIRE(cluster.fires(kStart + kHour, "ttl_overdue"));
+
+  // An unloaded topic has no stats.
+  cluster.topic.loaded = model::Loaded::kNo;
+  cluster.cursor.expired_total.reset();
+  for (const TimeMs later : {2 * kHour, 12 * kHour, 3 * kDay}) CHECK(cluster.fires(kStart + later, "ttl_overdue"));
+
+  cluster.cursor.mark_delete = kCaughtUp;
+  cluster.cursor.backlog_entries = 0;
+  CHECK_FALSE(cluster.fires(kStart + 4 * kDay, "ttl_overdue"));
+}
+
 TEST_CASE("ttl_overdue uses observed ledger close times on Pulsar 2.x") {
   SubscriptionWithTtl cluster;
   cluster.snapshot.version = "2.8.2";
@@ -196,7 +212,7 @@ TEST_CASE("ttl_overdue persists across a topic reload until a message expires") 
        .change =
            [](SubscriptionWithTtl& b) {
              b.topic.loaded = model::Loaded::kNo;
-             CHECK_FALSE(b.fires(kStart + kHour + 2 * kMinute, "ttl_overdue"));
+             CHECK(b.fires(kStart + kHour + 2 * kMinute, "ttl_overdue"));
              b.topic.loaded = model::Loaded::kYes;
            }},
       {.why = "loaded twice",
@@ -362,7 +378,7 @@ TEST_CASE("ttl_retention reports old unacknowledged data") {
     if (found.empty()) continue;
     CHECK(found[0].ns == "acme/shop");
     CHECK(found[0].level == model::Level::kNamespace);
-    CHECK(detail_of<std::string>(found[0], "cause") == "unacknowledged");
+    CHECK(found[0].cause == model::FindingCause::kUnacknowledged);
     CHECK(detail_of<std::string>(found[0], "worst_cursor") == "sub");
     CHECK(detail_of<std::int64_t>(found[0], "topics") == 1);
   }
@@ -453,7 +469,7 @@ TEST_CASE("ttl_retention reports old acknowledged data") {
     cluster.cursor.mark_delete = Position{103, 19};
     const auto found = findings_of(cluster.poll(kStart + kHour), "ttl_retention");
     REQUIRE(found.empty() != row.fires);
-    if (!found.empty()) CHECK(detail_of<std::string>(found[0], "cause") == "acknowledged");
+    if (!found.empty()) CHECK(found[0].cause == model::FindingCause::kAcknowledged);
   }
 }
 

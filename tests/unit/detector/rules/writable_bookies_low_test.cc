@@ -62,7 +62,7 @@ TEST_CASE("writable_bookies_low compares writable bookies with the ensemble size
       {"one unregistered of three", {kWritable, kWritable, kUnregistered}, 3, critical},
       {"one that starts, of three", {kWritable, kWritable, kStarting}, 3, critical},
       {"one is down, of four", {kWritable, kWritable, kWritable, kUnreachable}, 3, warning},
-      {"two are down, of three", {kWritable, kUnreachable, kUnreachable}, 2, critical},
+      {"two are silent, of three, and no write has failed", {kWritable, kUnreachable, kUnreachable}, 2, warning},
       {"metrics of no bookie can be read", {kNeverSeen, kNeverSeen, kNeverSeen}, 3, none},
       {"the configuration names one bookie of many", {kWritable}, 3, none},
       {"the configuration names one bookie of many, and that is full", {kReadOnly}, 3, none},
@@ -108,7 +108,7 @@ TEST_CASE("a ledger creation failure is critical regardless of bookie status") {
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kCritical);
   CHECK(detail_of<std::int64_t>(found[0], "topics_without_ledger") == 1);
-  CHECK(found[0].cause == "ledger_creation");  // Only a finding without a cause mutes the disk page.
+  CHECK(found[0].cause == model::FindingCause::kLedgerCreation);  // Only a finding without a cause mutes the disk page.
   cluster.topic.loaded = model::Loaded::kNo;
   CHECK(findings_with(cluster, {}, {}).empty());
 }

@@ -121,7 +121,7 @@ TEST_CASE("the state file of version 1.0.0 is read") {
     CHECK(gone.verdict.annotations == history::SubscriptionAnnotations{"audit", "team-orders"});
     REQUIRE(gone.verdict.findings.size() == 1);
     CHECK(gone.verdict.findings[0] ==
-          history::LastFinding{"dangling_position", model::Severity::kCritical, kStart + kMinute});
+          history::LastFinding{model::RuleId::kDanglingPosition, model::Severity::kCritical, kStart + kMinute});
     CHECK(gone.pinned.bytes == 2301);
     CHECK(gone.pinned.reclaimable == history::ReclaimableBytes{2000, 2100});
     CHECK(gone.rules.delayed_outlives_ttl.lost == 7);
@@ -132,7 +132,7 @@ TEST_CASE("the state file of version 1.0.0 is read") {
     CHECK(topic.topic_level.epoch() == 2);
     CHECK(topic.topic_level.last_size.total_bytes == 2500);
     CHECK(topic.topic_level.last_ledger().value().id == 103);
-    CHECK(topic.topic_level.last_findings.at(0).rule == "held_without_cursor");
+    CHECK(topic.topic_level.last_findings.at(0).rule == model::RuleId::kHeldWithoutCursor);
   }
   SECTION("a time series") {
     const history::Series* series = saved.series.find("sample");

@@ -37,7 +37,7 @@ inline history::Topic nightly_job_topic() {
                                        now);
   }
   topic.topic_level.last_size.total_bytes = 2500;
-  topic.topic_level.last_findings = {{"held_without_cursor", model::Severity::kInfo, std::nullopt}};
+  topic.topic_level.last_findings = {{model::RuleId::kHeldWithoutCursor, model::Severity::kInfo, std::nullopt}};
   report.verdict.state = model::State::kIdle;
   gone.verdict.state = model::State::kAbandoned;
   gone.verdict.state_since_ms = kStart + kHour;
@@ -45,7 +45,7 @@ inline history::Topic nightly_job_topic() {
   gone.verdict.drain = model::Drain::kTtl;
   gone.verdict.protection = model::Protection::kDeadLetter;
   gone.verdict.annotations = history::SubscriptionAnnotations{"audit", "team-orders"};
-  gone.verdict.findings = {{"dangling_position", model::Severity::kCritical, kStart + kMinute}};
+  gone.verdict.findings = {{model::RuleId::kDanglingPosition, model::Severity::kCritical, kStart + kMinute}};
   gone.pinned.bytes = 2301;
   gone.pinned.reclaimable = history::ReclaimableBytes{2000, 2100};
   gone.rules.delayed_outlives_ttl.lost = 7;

@@ -12,7 +12,7 @@ using namespace tidemark::testing;
 
 namespace {
 
-constexpr auto kRetention = results::StorageCause::kRetention;
+constexpr auto kRetention = model::Cause::kRetention;
 
 // Returns a topic with one healthy subscription, which a consumer uses at `now`.
 results::Topic idle_topic(const std::string& name, TimeMs now) {

@@ -213,6 +213,8 @@ TEST_CASE("CursorReader returns each verdict unchanged") {
   full.drain = model::Drain::kTtl;
   full.protection = full.expiration_protection = model::Protection::kDeadLetter;
   full.replicated = full.stale = full.restored_from_prometheus = full.relies_on_estimate = true;
+  full.cause = model::Cause::kUnacknowledged;
+  full.held = model::HeldBytes{.bytes = 7, .disk_bytes = 16, .disk_bytes_per_day = 2.5};
   full.consumers = 3;
   full.group = "f*";
   full.owner = std::string("payments");

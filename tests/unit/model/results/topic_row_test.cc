@@ -74,7 +74,7 @@ TEST_CASE("a packed topic keeps its projection") {
   projection.traffic.bytes_per_day = 1e9;
   projection.traffic.cycle = {0.5F, -0.5F};
   projection.traffic.past.push_back({.day = -2, .bytes = -500});
-  projection.backlogs.push_back({.cursor = 1, .cause = results::GrowthCause::kPinned, .bytes = 1000});
+  projection.backlogs.push_back({.cursor = 1, .permanence = results::Permanence::kSameDay, .bytes = 1000});
   const results::TopicRow row(topic, model::TopicView{}, kNow);
   CHECK((row.flags().has_projection && row.flags().has_projected_backlog));
 
@@ -89,7 +89,7 @@ TEST_CASE("a packed topic keeps its projection") {
   CHECK((restored.traffic.past[0].day == -2 && restored.traffic.past[0].bytes == -500));
   REQUIRE(restored.backlogs.size() == 1);
   const results::BacklogProjection& backlog = restored.backlogs[0];
-  CHECK((backlog.cursor == 1 && backlog.cause == results::GrowthCause::kPinned));
+  CHECK((backlog.cursor == 1 && backlog.permanence == results::Permanence::kSameDay));
   CHECK((backlog.bytes == 1000 && backlog.max_bytes == results::kUnlimited));
 
   unprojected.unpack(kNow, unpacked);

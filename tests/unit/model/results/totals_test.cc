@@ -25,7 +25,7 @@ TEST_CASE("the cluster totals are the exact sums of many similar topics") {
     totals.topics = 1;
     totals.consumers = i % 3;  // 1 on average
     totals.published_bytes_per_second = 10;
-    totals.stored[results::StorageCause::kRetention] = bytes;
+    totals.stored[model::Cause::kRetention] = bytes;
     totals.extra_copies_bytes = 2 * bytes;
     builder.add(topic, model::TopicView{});
     all_bytes += bytes;
@@ -36,7 +36,7 @@ TEST_CASE("the cluster totals are the exact sums of many similar topics") {
   CHECK(sum.topics == kTopics);
   CHECK(sum.consumers == kTopics);
   CHECK(sum.published_bytes_per_second == 10.0 * kTopics);
-  CHECK(sum.stored[results::StorageCause::kRetention] == all_bytes);
+  CHECK(sum.stored[model::Cause::kRetention] == all_bytes);
   CHECK(sum.disk_bytes() == 3 * all_bytes);
   CHECK(evaluation.storage.owners.at(0).stored.total() == all_bytes);
 }
