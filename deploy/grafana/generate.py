@@ -118,8 +118,8 @@ def reclaimable_storage():
 def topic_data_by_cause():
     return graph_panel(
         "Topic data by cause",
-        "Why data is still on the bookies. A topic's whole backlog belongs to its "
-        "slowest cursor. For topics that were not inspected, the cause is estimated from broker statistics and policies.",
+        "Why data is still on the bookies. A backlog that retention would keep anyway counts as retention. "
+        "For topics that were not inspected, the cause is estimated from broker statistics and policies.",
         Query("{{cause}}", total("namespace_storage_bytes", "cause"), "decbytes"),
         stacked=True,
         colors=STORAGE_CAUSES,

@@ -254,13 +254,15 @@ Remedy inspect_topic_compaction(const Usage& row) {
           pulsar_admin("topics compaction-status", cursor.topic), Effect::kInvestigates};
 }
 
-Remedy compact_topic(const Usage& row) {
-  return {
-      .instruction = fmt::format("Compact {}, or lower its compaction threshold; until then, it keeps every message.",
-                                 model::short_topic_name(row.topic)),
-      .command = pulsar_admin("topics compact", row.topic),
-      .effect = Effect::kInvestigates,
-      .loses = "A topic compaction deletes the older values of each key for good."};
+// A topic compaction deletes messages, so the command only reads the policy.
+Remedy compact_topic(const Situation& situation, const Usage& row) {
+  const std::string group(topic_policy_commands(situation.snapshot.version).group);
+  return {.instruction = fmt::format(
+              "Compact {} now or lower its compaction threshold, because it keeps every message until it is compacted.",
+              model::short_topic_name(row.topic)),
+          .command = pulsar_admin(group + " get-compaction-threshold --applied", row.topic),
+          .effect = Effect::kInvestigates,
+          .loses = "A topic compaction deletes the older values of each key for good."};
 }
 
 Remedy take_deduplication_snapshots(const Situation& situation, const Usage& row) {

@@ -28,7 +28,7 @@ Remedy catch_up(const Situation& situation, const Usage& row);
 Remedy separate_delayed_messages(const Usage& row);
 Remedy restore_replication(const Usage& row);
 Remedy inspect_topic_compaction(const Usage& row);
-Remedy compact_topic(const Usage& row);
+Remedy compact_topic(const Situation& situation, const Usage& row);
 Remedy take_deduplication_snapshots(const Situation& situation, const Usage& row);
 
 // Returns the remedy that plans the removal of these subscriptions, none of which may have a consumer.

@@ -64,7 +64,7 @@ Remedy remedy_for(const Situation& situation, std::span<const Usage* const> rows
     case Cause::kTopicCompaction:
       return inspect_topic_compaction(row);
     case Cause::kAwaitingCompaction:
-      return compact_topic(row);
+      return compact_topic(situation, row);
     case Cause::kDeduplication:
       return take_deduplication_snapshots(situation, row);
     case Cause::kActiveBacklog:

@@ -246,7 +246,6 @@ class StepBuilder {
       }
       case Cause::kOffloadFails:
         return row.is_major;
-      case Cause::kAwaitingCompaction:
       case Cause::kCompacted:
       case Cause::kOtherFiles:
         return may_space_be_needed(row);
@@ -258,6 +257,7 @@ class StepBuilder {
       case Cause::kUncollected:
         if (row.is_reported) return row.is_major || is_short_of_space(headroom_);
         return is_space_needed(row);
+      case Cause::kAwaitingCompaction:
       case Cause::kMaybeDeleted:
         return is_space_needed(row);
       case Cause::kCompactionSuspended:

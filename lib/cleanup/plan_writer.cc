@@ -202,7 +202,10 @@ std::vector<std::string> plan_summary(const Plan& plan) {
   }
   if (const auto kept = std::ranges::count_if(plan.removals(), &PlannedRemoval::kept); kept > 0)
     lines.push_back(fmt::format("These numbers include {} with `keep: true`.", counted(kept, "subscription")));
-  if (plan.outcome.obstacle == detector::Obstacle::kUsageUnknown) return lines;
+  if (plan.outcome.obstacle == detector::Obstacle::kUsageUnknown) {
+    lines.emplace_back("Disk usage cannot be estimated, because no bookie reported it.");
+    return lines;
+  }
   for (const auto& refusal : plan.outcome.compaction.refusals) lines.push_back("Cannot compact " + refusal);
   return lines;
 }

@@ -34,9 +34,9 @@ double expected_growth_per_day(const results::Evaluation& evaluation) {
 }
 
 // Adds up the topic data that no cursor with a row holds: by retention policy, by large topic, or for all small ones.
-class TopicRows {
+class TopicUsages {
  public:
-  explicit TopicRows(const Situation& situation) : snapshot_(situation.snapshot), evaluation_(situation.evaluation) {
+  explicit TopicUsages(const Situation& situation) : snapshot_(situation.snapshot), evaluation_(situation.evaluation) {
     for (const results::StorageShare& topic : evaluation_.storage.largest_topics) large_topics_.insert(topic.name);
     for (const model::Finding& finding : evaluation_.findings) {
       if (finding.rule != model::RuleId::kHeldWithoutCursor) continue;
@@ -165,7 +165,7 @@ DiskUsage list_disk_usage(const Situation& situation) {
   const results::Storage& storage = situation.evaluation.storage;
   DiskUsage usage;
   usage.rows = find_backlogs(situation);
-  TopicRows(situation).append_to(usage.rows);
+  TopicUsages(situation).append_to(usage.rows);
   std::ranges::transform(storage.outside_topics, std::back_inserter(usage.rows), row_of);
   usage.covers_disks = storage.disks.has_value();
   for (const Usage& row : usage.rows) usage.total_disk_bytes += row.size.disk_bytes;

@@ -23,23 +23,33 @@ namespace {
 
 using Bookies = std::span<const model::BookieView>;
 
-// Sets the outcome's disks and their average, if they lose `bytes` together.
+// Sets the outcome's disks and their average, if they lose `bytes` together. A bookie spreads its ledgers evenly over
+// its directories, so its fullest one stands for it.
 void add_disks(const BookieFacts& facts, Bookies registered, std::int64_t bytes, RemovalOutcome& outcome) {
   constexpr double kMaxEqualSpread = 0.02;
+  const std::vector<results::Disk> disks = list_bookie_disks(facts.bookies, /*now=*/0, facts.cluster);
+  std::vector<DiskOutcome> fullest_by_bookie;
   double used_bytes = 0;
   double size_bytes = 0;
-  for (const results::Disk& disk : list_bookie_disks(facts.bookies, /*now=*/0, facts.cluster)) {
-    if (!has_reported_size(disk) || std::ranges::count(registered, disk.bookie, &model::BookieView::name) == 0)
-      continue;
-    const double after = usage_after_freeing(disk, static_cast<double>(bytes)).value_or(disk.usage);
-    outcome.disks.push_back({.bookie = disk.bookie, .dir = disk.dir, .usage_before = disk.usage, .usage_after = after});
-    used_bytes += after * disk.size_bytes;
-    size_bytes += disk.size_bytes;
+  for (const model::BookieView& bookie : registered) {
+    const auto first = std::ssize(outcome.disks);
+    for (const results::Disk& disk : disks) {
+      if (disk.bookie != bookie.name || !has_reported_size(disk)) continue;
+      const double after = usage_after_freeing(disk, static_cast<double>(bytes)).value_or(disk.usage);
+      outcome.disks.push_back(
+          {.bookie = disk.bookie, .dir = disk.dir, .usage_before = disk.usage, .usage_after = after});
+    }
+    const std::span<const DiskOutcome> own(outcome.disks.begin() + first, outcome.disks.end());
+    if (own.empty()) continue;
+    const DiskOutcome& fullest = fullest_by_bookie.emplace_back(std::ranges::max(own, {}, &DiskOutcome::usage_before));
+    const auto capacity = static_cast<double>(bookie.capacity_bytes.value_or(0));
+    used_bytes += fullest.usage_after * capacity;
+    size_bytes += capacity;
   }
-  if (outcome.disks.empty()) return;
+  if (fullest_by_bookie.empty()) return;
   outcome.usage_after = used_bytes / size_bytes;
   for (const auto usage : {&DiskOutcome::usage_before, &DiskOutcome::usage_after}) {
-    const auto [emptiest, fullest] = std::ranges::minmax_element(outcome.disks, {}, usage);
+    const auto [emptiest, fullest] = std::ranges::minmax_element(fullest_by_bookie, {}, usage);
     if ((*fullest).*usage - (*emptiest).*usage > kMaxEqualSpread) outcome.are_disks_unequal = true;
   }
 }
@@ -78,8 +88,6 @@ Obstacle find_obstacle(Bookies registered, const RemovalOutcome& outcome) {
 // Returns what follows the freed size in a sentence.
 std::string obstacle_clause(const RemovalOutcome& outcome) {
   switch (outcome.obstacle) {
-    case Obstacle::kUsageUnknown:
-      return "; no disk usage is known";
     case Obstacle::kBookieUnread:
       return "; the effect on the disks is unknown, because a bookie could not be read";
     case Obstacle::kSizeUnknown:
@@ -89,6 +97,7 @@ std::string obstacle_clause(const RemovalOutcome& outcome) {
     case Obstacle::kThresholdMaySkip:
       if (!outcome.read_threshold) return ", which may be too little for the bookies to compact";
       return fmt::format(", which may stay on the disks with majorCompactionThreshold={}", *outcome.read_threshold);
+    case Obstacle::kUsageUnknown:  // Every output has its own line about that.
     case Obstacle::kNone:
       break;
   }
@@ -119,7 +128,7 @@ std::string outcome_sentence(std::string_view subject, const RemovalOutcome& out
   if (outcome.is_promised() && lowers_disks) {
     return fmt::format("{} would leave the disk about {:.0f}% full{}{}.", subject, kPercent * outcome.usage_after,
                        outcome.are_disks_unequal ? " on average across the bookies" : "",
-                       frees_topic_data ? ", and free " + to_text(freed) : "");
+                       frees_topic_data ? ", and would free " + to_text(freed) : "");
   }
   if (!frees_topic_data) return fmt::format("{} would free no space yet.", subject);
   return fmt::format("{} would free {}{}.", subject, to_text(freed),

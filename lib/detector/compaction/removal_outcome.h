@@ -27,7 +27,7 @@ enum class Obstacle : std::uint8_t {
 };
 
 // One ledger directory. Pulsar does not say which bookie holds which ledger, so `usage_after` assumes that the disk
-// has its share of the removed data. Only the average of all disks is certain.
+// has its share of the removed data. Only the average of all bookies is certain.
 struct DiskOutcome {
   std::string bookie;
   std::string dir;
@@ -43,7 +43,7 @@ struct RemovalOutcome {
 
   FreedStorage freed;
   std::vector<DiskOutcome> disks;  // those whose size is reported
-  double usage_after = 0;          // the average of `disks`, weighted by size
+  double usage_after = 0;          // the average of each bookie's fullest disk, weighted by the bookie's size
   bool are_disks_unequal = false;
   Obstacle obstacle = Obstacle::kNone;
   ClusterCompactionCheck compaction;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <optional>
+#include <ranges>
 #include <span>
 #include <vector>
 
@@ -24,18 +25,27 @@
 namespace tidemark::detector {
 namespace {
 
-// Returns the bytes that all bookies receive per day. The projections omit healthy topics that keep no data, and the
-// measured publish rate needs a day of history.
-double written_bytes_per_day(const results::Evaluation& evaluation, const history::TimeSeriesStore& store,
-                             Duration day) {
+// Returns the bytes that all bookies received in the last day, or 0 with less history.
+double measured_bytes_per_day(const results::Evaluation& evaluation, const history::TimeSeriesStore& store,
+                              Duration day) {
   const std::vector<history::Point> rates = points_in(store, kPublishRateSeries);
-  if (time_covered_by(rates) < day) return evaluation.growth.written_bytes_per_day;
+  if (time_covered_by(rates) < day) return 0;
   const std::span<const history::Point> last_day = last_points(rates, day);
   double sum = 0;
   for (const history::Point& rate : last_day) sum += static_cast<double>(rate.value);
   const double published = sum / static_cast<double>(last_day.size()) * kSecondsPerDay;
-  const double copies = evaluation.totals().topics.disk_bytes_per_stored_byte();
-  return std::max(evaluation.growth.written_bytes_per_day, published * copies);
+  return published * evaluation.totals().topics.disk_bytes_per_stored_byte();
+}
+
+// Returns the days after which fewer than `live_bytes` of one day's writes are still stored. Traffic without a
+// projection is not stored for long.
+int days_until_fewer_are_live(double live_bytes, const results::Growth& growth) {
+  double longer_lived = 0;
+  for (const auto& [days, bytes] : growth.written_by_lifetime | std::views::reverse) {
+    longer_lived += bytes;
+    if (longer_lived >= live_bytes) return days;
+  }
+  return 0;
 }
 
 }  // namespace
@@ -44,10 +54,21 @@ std::optional<results::CompactionStop> find_compaction_stop(const model::BookieV
                                                             const results::Evaluation& evaluation,
                                                             const history::TimeSeriesStore& store,
                                                             const Thresholds& thresholds) {
-  const results::CompactionStop stop{
-      .usage = suspension_usage_ratio(bookie),
-      .written_per_day = written_bytes_per_day(evaluation, store, thresholds.day()) * disk.usage_per_new_byte};
-  if (compacts_when_full(bookie) || stop.written_per_day <= 0) return std::nullopt;
+  constexpr double kMinorCompactionThreshold = 0.2;
+  if (compacts_when_full(bookie)) return std::nullopt;
+  const results::Growth& growth = evaluation.growth;
+  double written = 0;
+  for (const double bytes : std::views::values(growth.written_by_lifetime)) written += bytes;
+  written = std::max(written, measured_bytes_per_day(evaluation, store, thresholds.day()));
+  const results::CompactionStop stop{.usage = suspension_usage_ratio(bookie),
+                                     .written_per_day = written * disk.usage_per_new_byte};
+
+  // Minor compaction continues, and frees each entry log by this many days later. That is no delay if all data is
+  // stored for equally long.
+  const int delay_days = days_until_fewer_are_live(kMinorCompactionThreshold * written, growth) -
+                         days_until_fewer_are_live(compaction_threshold(bookie) * written, growth);
+  if (delay_days * stop.written_per_day <= disk.limit - stop.usage) return std::nullopt;
+
   const UsageSeries usage = usage_history(disk, store);
   const auto is_above = [&](const history::Point& point) {
     return static_cast<double>(point.value) >= stop.usage * kMillion;

@@ -13,8 +13,8 @@
 
 namespace tidemark::detector {
 
-// Returns nullopt if the bookie keeps compacting, if its write rate is unknown, or if the disk has been above that
-// usage for a day, so that its trends show the effect.
+// Returns nullopt if the bookie keeps compacting, if the deleted data that then stays cannot fill the disk, or if the
+// disk has been above that usage for a day, so that its trends show the effect.
 std::optional<results::CompactionStop> find_compaction_stop(const model::BookieView& bookie, const results::Disk& disk,
                                                             const results::Evaluation& evaluation,
                                                             const history::TimeSeriesStore& store,

@@ -130,6 +130,12 @@ std::vector<DiskForecast> forecast_after_cleanup(const results::Evaluation& eval
         gained[step] -= std::min(source->bytes_per_day * forecast_days()[step], source->bytes_in_a_year);
     }
   }
+  // A removal can leave a younger backlog as the one that grows.
+  const double lasting_per_day = outlook_bytes_per_day(growth, Scenario::kNone);
+  const double young_per_day = outlook_bytes_per_day(growth) - lasting_per_day;
+  growth.sources = {
+      {.permanence = results::Permanence::kLasting, .ns = "", .group = "", .bytes_per_day = lasting_per_day},
+      {.permanence = results::Permanence::kYoung, .ns = "", .group = "", .bytes_per_day = young_per_day}};
   // The trends over days slow down as much as the growth whose causes are known.
   const double unexplained_per_day = evaluation.extra_growth.unexplained_bytes_per_day.value_or(0);
   const double before_per_day = std::max(0.0, outlook_bytes_per_day(evaluation.growth)) + unexplained_per_day;

@@ -118,7 +118,6 @@ void GrowthSum::add_projection(results::TopicProjection topic, const std::string
   if (has_bookies_) add_projected_growth(topic, 1, growth_);
   auto before = disk_bytes(topic, Scenario::kNone, {});
   growth_.projected_bytes += before;
-  growth_.written_bytes_per_day += topic.copies * topic.traffic.bytes_per_day;
   constexpr double kWeekDays = 7;
   const double horizon_days = in_days(kForecastHorizon);
   const bool is_new = topic.horizon_days < horizon_days;
@@ -126,6 +125,10 @@ void GrowthSum::add_projection(results::TopicProjection topic, const std::string
   if (is_new || topic.retention_days < kWeekDays)
     growth_.short_history_bytes += std::min(before, topic.copies * topic.retained_bytes);
   topic.traffic.cycle.clear();  // The rate of a source must not depend on the day of the week.
+  if (const double written = topic.copies * topic.traffic.bytes_per_day; written > 0) {
+    const double lifetime_days = disk_bytes(topic, Scenario::kYoungBacklogsGrow, {0, kOutlookDays}) / written;
+    growth_.written_by_lifetime[static_cast<int>(std::round(std::min(lifetime_days, horizon_days)))] += written;
+  }
   if (growth_ends_within(topic, horizon_days)) {
     growth_.limited_bytes += before;
     growth_.explained_bytes += before - final_disk_bytes(topic, horizon_days);

@@ -137,10 +137,10 @@ Caveat caveat_of(const DiskForecast& disk, const results::Growth& growth, TimeMs
 
 }  // namespace
 
-double outlook_bytes_per_day(const results::Growth& growth) {
+double outlook_bytes_per_day(const results::Growth& growth, Scenario scenario) {
   const std::span<const double> days = forecast_days();
   const auto step = static_cast<std::size_t>(std::ranges::lower_bound(days, kOutlookDays) - days.begin());
-  return growth.gained_in(Scenario::kYoungBacklogsGrow)[step] / days[step];
+  return growth.gained_in(scenario)[step] / days[step];
 }
 
 void choose_date(DiskForecast& disk, const results::Growth& growth, TimeMs now) {

@@ -10,7 +10,8 @@
 namespace tidemark::detector {
 
 // Returns the mean growth of all topics in the next kOutlookDays.
-double outlook_bytes_per_day(const results::Growth& growth);
+double outlook_bytes_per_day(const results::Growth& growth,
+                             results::Scenario scenario = results::Scenario::kYoungBacklogsGrow);
 
 // Sets the disk's fill dates and growth rate. Call decide() first.
 void choose_date(results::DiskForecast& disk, const results::Growth& growth, TimeMs now);

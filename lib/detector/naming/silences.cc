@@ -47,7 +47,7 @@ void apply_silence(model::Finding& finding, const model::Silence& silence) {
   finding.severity = model::Severity::kInfo;
   finding.summary += " Silenced";
   if (silence.until_ms) finding.summary += " until " + day_text(*silence.until_ms);
-  finding.summary += ": " + silence.reason;
+  finding.summary += ": " + silence.reason + (silence.reason.ends_with('.') ? "" : ".");
   finding.details.emplace_back("silence", silence.reason);
   if (silence.until_ms) finding.details.emplace_back("silence_until_ms", *silence.until_ms);
 }

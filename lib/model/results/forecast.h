@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -126,11 +127,12 @@ struct Growth {
   // The part of `projected_bytes` whose growth has a known end: a limit that is reached within 30 days, or a consumer
   // that is expected to return.
   double limited_bytes = 0;
-  double written_bytes_per_day = 0;    // what is published to the topics of `projected_bytes`
   double unlimited_bytes_per_day = 0;  // the mean growth of the rest of `projected_bytes`
   // `projected_bytes` minus the size at which the growth of `limited_bytes` will end; can be negative. It follows the
   // topics' data, except where the size that a limit allows has changed.
   double explained_bytes = 0;
+  // What is published per day to the topics of `projected_bytes`, by the whole days for which it will be stored.
+  std::map<int, double> written_by_lifetime;
   double unknown_bytes = 0;  // the current size of the topic data whose growth is unknown
   // The part of `unknown_bytes` for which a cursor's position or the retention policy was not read.
   double unread_bytes = 0;

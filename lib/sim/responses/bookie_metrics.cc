@@ -154,6 +154,7 @@ std::string SimBookie::gc_details() const {
 std::string SimBookie::configuration() const {
   return fmt::format(R"({{
   "diskCheckInterval" : "1000",
+  "isForceGCAllowWhenNoSpace" : "true",
   "diskUsageThreshold" : "{}",
   "diskUsageLwmThreshold" : "{}"
 }})",

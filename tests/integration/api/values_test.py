@@ -84,11 +84,11 @@ def pick(row, *keys):
 
 
 def test_overview_sums_subscriptions_and_bytes_by_state_namespace_and_owner(api):
-    """An entry has 200 bytes and a ledger 20,000. On each topic, the largest backlog determines the pinned bytes."""
+    """An entry has 200 bytes and a ledger 20,000. On three topics, a consumer needs the last 3 entries of a leak."""
     overview = api.get("overview")
     assert overview["subscriptions"] == {"abandoned": 7, "idle": 1, "ok": 3}
     assert overview["reclaimable_bytes"] == 20000 + 40000 + 2 * 20000
-    assert overview["storage"]["by_cause"]["pinned"] == 200 * (120 + 180 + 110 + 190 + 130 + 140)
+    assert overview["storage"]["by_cause"]["pinned"] == 200 * (120 + 180 + 110 + 190 + 130 + 140 - 3 * 3)
     assert sum(overview["storage"]["by_cause"].values()) == overview["storage"]["topic_bytes"] == 8 * 40000
     assert [pick(ns, "name", "subscriptions") for ns in overview["namespaces"]] == [
         ("acme/shop", {"abandoned": 6, "ok": 2}),

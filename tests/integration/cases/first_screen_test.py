@@ -9,6 +9,7 @@ import re
 
 import pytest
 
+from support.headline import days_in, headline_of
 from support.program import run
 
 FIELD = pathlib.Path(__file__).parent / "field"
@@ -30,6 +31,7 @@ FIRST_CAUSES = {
     "hole-older-than-the-load": "unacknowledged",
     "quota-held-by-one-consumer": "quota",
     "compaction-fails": "topic_compaction",
+    "compaction-threshold-not-reached": "topic_compaction",
     "compacted-ledger": "compacted",
     "orphans-in-one-scan": "orphan_ledgers",
     "one-bookie-does-not-collect": "collector_stopped",
@@ -101,7 +103,7 @@ def test_predicted_bytes_of_two_groups_that_share_ledgers_match_their_real_remov
     """
     first = replay("two-idle-groups-fill-the-disks", "--format", "json").json()["actions"][0]
     assert first["frees_bytes"] == pytest.approx(704811760 * (1 + 3000 * 40 / 96078890), abs=4)
-    assert "Removing them would leave the disk about 8% full." in replay("two-idle-groups-fill-the-disks").out
+    assert "Removing them would free 352.4 MB" in replay("two-idle-groups-fill-the-disks").out
 
 
 @pytest.mark.parametrize(
@@ -201,3 +203,9 @@ def test_terminated_topic_is_promised_no_rollover():
     plan = run("plan", "--from", FIELD / "terminated-topic-never-rolls-over.ndjson")
     assert "would free 4.8 MB." in plan.err and "rollover" not in plan.out + plan.err
     assert "rollover" not in replay("terminated-topic-never-rolls-over", "--all").out
+
+
+def test_topic_below_its_compaction_threshold_gets_no_reassurance():
+    screen = replay("compaction-threshold-not-reached").out
+    assert days_in(headline_of(screen)) == pytest.approx(1, abs=0.5)
+    assert "Nothing is urgent" not in screen and "waiting to be consumed" not in screen

@@ -33,12 +33,21 @@ def test_complete_scan_has_no_caveat(screen):
     assert "so a disk may" not in text and "would leave the disk about" in text and "whole cluster" not in text
 
 
-@pytest.mark.parametrize("name", ["ledgers", "one-topic", "retention"])
-def test_partly_read_topics_add_a_caveat_and_steps_promise_no_date(screen, name):
+UNKNOWN_GROWTH = r"is unknown for \d+% of the stored data, so a disk may fill sooner"
+
+
+@pytest.mark.parametrize(
+    "name, caveat",
+    [
+        ("ledgers", UNKNOWN_GROWTH),
+        ("retention", UNKNOWN_GROWTH),
+        ("one-topic", "does not return, it fills in about 22 hours"),
+    ],
+    ids=["ledgers", "retention", "an earlier date outranks the unknown growth"],
+)
+def test_partly_read_topics_add_a_caveat_and_steps_promise_no_date(screen, name, caveat):
     top, _, steps = screen(name, "--all").partition("Next step")
-    assert re.search(
-        r"is unknown for \d+% of the stored data, so a disk may fill sooner", top.partition("Used space")[0]
-    )
+    assert re.search(caveat, top.partition("Used space")[0])
     assert not any(claim in steps for claim in ("enough", "in about", "last over")), steps
 
 

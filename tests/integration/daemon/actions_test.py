@@ -339,10 +339,10 @@ def test_removal_of_an_idle_subscription_is_hidden_if_abandoned_ones_free_enough
     assert (job["cause"], job["essential"]) == ("idle", False)
 
 
-def test_removal_of_idle_leftovers_is_offered_if_their_number_has_a_warning():
+def test_group_with_abandoned_and_idle_leftovers_gets_only_the_default_plan():
     recording = ROOT / "tests/integration/cases/field/a-subscription-per-session.ndjson"
-    _, idle = run("replay", recording, "--format", "json").json()["actions"]
-    assert idle["cause"] == "idle" and "--subscription 'session-{random}'" in idle["command"]
+    [step] = run("replay", recording, "--format", "json").json()["actions"]
+    assert (step["cause"], step["command"]) == ("no_consumer", "tidemark plan BROKER_URL --out plan.yaml")
 
 
 def test_idle_backlogs_that_free_enough_only_together_share_one_step():
@@ -442,13 +442,14 @@ def test_first_step_is_to_check_the_bookies_if_all_refuse_the_connection():
 
 
 def test_headline_also_says_when_the_disk_fills_if_the_idle_consumer_returns():
+    """The disk gains 1.5 GB a day until compaction stops at 90%, and then all 4.5 GB that are written."""
     topics = [
         DailyTopic("orders", stopped("export", days=20), gb=1.5),
         DailyTopic("books", stopped("sync", days=3), days=3, gb=3),
     ]
     with cluster(topics, 85, retention_policies=INHERITED["retention"]) as (_, target):
         assert re.search(
-            r"if 'sync' does not return. Otherwise, it still fills in about 3 days",
+            r"if 'sync' does not return. Otherwise, it still fills in about 2 days",
             headline_of(run("scan", *target).out),
         )
 
@@ -526,14 +527,14 @@ def test_only_explain_offers_to_remove_a_subscription_that_was_just_used():
 
 
 @pytest.mark.parametrize("entry_log_gb, is_refused", [(0.001, False), (20, True)])
-def test_removal_step_warns_if_the_compaction_after_it_would_be_refused(entry_log_gb, is_refused):
+def test_scan_says_if_the_compaction_after_a_removal_would_be_refused(entry_log_gb, is_refused):
     """A compaction needs free space for whole entry logs."""
     with Broker([Topic("orders", leak("gone"))]) as broker, Bookie(91) as bookie:
         bookie.disk_bytes = 100 * 10**9
         bookie.configuration["logSizeLimit"] = str(int(entry_log_gb * 10**9))
-        actions = actions_of(broker.url, "--set", f"clusters.0.bookies.urls.0={bookie.url}")
-    [removal] = [action for action in actions if action["command"].startswith("tidemark plan")]
-    assert ("compaction, which is not safe yet" in removal["summary"]) == is_refused
+        screen = run("scan", broker.url, "--all", "--set", f"clusters.0.bookies.urls.0={bookie.url}").out
+    assert "tidemark plan" in screen
+    assert ("compacting the bookies is not safe yet" in " ".join(screen.split())) == is_refused, screen
 
 
 @pytest.mark.parametrize("has_namesake", [False, True])
@@ -561,11 +562,11 @@ def test_one_plan_removes_idle_subscriptions_in_several_namespaces(has_namesake)
 
 
 def test_step_for_backlogs_on_one_topic_has_the_size_of_the_largest():
-    older = leak("web-6tqg7r5tvm-blgsd", backlog=1950)
+    older = Subscription("web-6tqg7r5tvm-blgsd", backlog=650, idle_days=6)
     newer = Subscription("web-6tqg7r5tvm-x2k4p", backlog=550, idle_days=5)
     with Broker([DailyTopic("orders", older, newer)]) as broker:
         steps = " ".join(step["summary"] for step in actions_of(broker.url))
-    assert "They hold about 39.0 GB." in steps
+    assert "13.0 GB." in steps
 
 
 def test_compaction_that_may_free_nothing_does_not_hide_a_larger_backlog():

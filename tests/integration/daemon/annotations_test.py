@@ -86,7 +86,8 @@ class Annotations(unittest.TestCase):
         self.assertEqual(table.code, 0, table)
         self.assertIn("abandoned (silenced)", table.out)
         self.assertIn(
-            f"Silenced until {NEXT_YEAR}: read once a year; owner team-audit", self.scan(annotations(), "--all").out
+            f"Silenced until {NEXT_YEAR}: read once a year. Details: owner team-audit",
+            self.scan(annotations(), "--all").out,
         )
 
     def test_findings_are_warnings_without_a_silence(self):

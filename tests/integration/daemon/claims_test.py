@@ -100,13 +100,13 @@ def test_read_only_bookie_with_ample_space_needs_neither_a_page_nor_more_space(u
 @pytest.mark.parametrize(
     "threshold, promise",
     [
-        ("0.8", "would leave the disk about 52% full."),
+        ("0.8", "would leave the disk about 52% full, and would free 16.0 GB."),
         ("0.5", "would free 16.0 GB, which may stay on the disks with majorCompactionThreshold=0.5."),
-        (None, "would free 16.0 GB, which may stay on the disks with majorCompactionThreshold=0.5."),
+        (None, "would leave the disk about 52% full, and would free 16.0 GB."),
     ],
 )
 def test_usage_is_promised_only_if_the_compaction_threshold_allows_it(threshold, promise):
-    """The leak has 40% of every entry log."""
+    """The leak has 40% of every entry log. A bookie that lists no threshold has BookKeeper's default of 0.8."""
     leak = DailyTopic("orders", Subscription("gone", backlog=1990, idle_days=20), gb=0.8)
     with leaking_broker(leak, retaining_topic(1, 1.2, retention(20 * 1440))) as broker, bookies_at(84) as bookies:
         bookies[0].live_bytes = 40 * GB

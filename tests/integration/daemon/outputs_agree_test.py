@@ -110,6 +110,27 @@ def freed(deleted):
     return sum(LEDGER_BYTES for part in slowest.values() if set(part) <= deleted)
 
 
+def held_bytes(partition):
+    """The slowest cursor holds the backlog, except for what a consumer would still need after a cleanup."""
+    slowest = max(partition, key=lambda cursor: cursor.backlog)
+    if slowest.state == "ok" or slowest.name in (SILENCED, PROTECTED):
+        return {slowest: pinned([slowest])}
+    consumer = max((cursor for cursor in partition if cursor.state == "ok"), key=lambda cursor: cursor.backlog)
+    return {slowest: pinned([slowest]) - pinned([consumer]), consumer: pinned([consumer])}
+
+
+def held_bytes_by(key):
+    sums = Counter()
+    for partition in by_partition(CURSORS).values():
+        for cursor, held in held_bytes(partition).items():
+            sums[key(cursor)] += held
+    return sums
+
+
+def cause_of(cursor):
+    return "pinned" if cursor.name in KEPT else {"abandoned": "pinned", "idle": "idle", "ok": "lagging"}[cursor.state]
+
+
 def removable(cursors):
     return [cursor for cursor in cursors if cursor.state == "abandoned" and cursor.name not in KEPT]
 
@@ -231,12 +252,9 @@ def test_table_has_the_expected_counts_sizes_and_row_order(cluster, command):
     storage, _, subscriptions = text.partition("\nSubscriptions")
     shares = re.findall(r"^\w+  .*  (\d+)%$", storage, re.M)
     assert sum(map(int, shares)) == pytest.approx(100, abs=len(shares) / 2), storage
-    # All partitions have the same size, and each one's slowest cursor holds all of it.
-    slowest = [max(part, key=lambda cursor: cursor.backlog) for part in by_partition(CURSORS).values()]
-    held_partitions = Counter(
-        GROUP if cursor.name in WEB else cursor.name for cursor in slowest if cursor.state != "ok"
-    )
-    expected_shares = {name: 100 * count / len(slowest) for name, count in held_partitions.items()}
+    held = held_bytes_by(lambda cursor: GROUP if cursor.name in WEB else cursor.name)
+    topic_bytes = 2 * LEDGER_BYTES * len(by_partition(CURSORS))
+    expected_shares = {name: 100 * size / topic_bytes for name, size in held.items() if name not in ("live", "billing")}
     shown_shares = {name: int(percent) for name, percent in re.findall(r"^\w+ +'(\S+)' .*  (\d+)%$", storage, re.M)}
     assert shown_shares == pytest.approx(expected_shares, abs=1), storage
     lines = subscriptions.splitlines()
@@ -276,9 +294,8 @@ def test_json_and_metrics_have_the_expected_storage_by_cause(cluster, source):
         "storage"
     ]
     slowest = [max(part, key=lambda cursor: cursor.backlog) for part in by_partition(CURSORS).values()]
-    causes = {"pinned": "abandoned", "idle": "idle", "lagging": "ok"}
-    backlogs = {cause: pinned(cursor for cursor in slowest if cursor.state == state) for cause, state in causes.items()}
-    assert {cause: storage["by_cause"][cause] for cause in causes} == backlogs
+    backlogs = held_bytes_by(cause_of)
+    assert {cause: storage["by_cause"][cause] for cause in ("pinned", "idle", "lagging")} == backlogs
     assert storage["topic_bytes"] == sum(storage["by_cause"].values()) == 2 * LEDGER_BYTES * len(slowest)
     assert storage["reclaimable_bytes"] == reclaimable(CURSORS)
     for shares in "namespaces", "owners", "largest_topics":
@@ -294,9 +311,10 @@ def test_json_and_metrics_have_the_expected_storage_by_cause(cluster, source):
         exported = sum(
             (Counter({labels["cause"]: value}) for metric, labels, value in samples if metric == name), Counter()
         )
-        assert (exported.total(), {cause: exported[cause] for cause in causes}) == (storage["topic_bytes"], backlogs), (
-            name
-        )
+        assert (exported.total(), {cause: exported[cause] for cause in backlogs}) == (
+            storage["topic_bytes"],
+            backlogs,
+        ), name
 
 
 @pytest.mark.parametrize("source", ["scan", "replay", "csv", "findings", "cursors"])

@@ -68,9 +68,10 @@ def test_scan_shows_each_subscription_once_without_loading_segments(broker, filt
     )
     assert idle["backlog_age_seconds"] == pytest.approx(86400, abs=60)
     storage = document["storage"]
+    # A consumer needs the last tenth of the idle backlog.
     assert (storage["topic_bytes"], storage["by_cause"]["idle"], storage["estimated_bytes"]) == (
         200_000,
-        100_000,
+        90_000,
         200_000,
     )
     assert [topic["name"] for topic in storage["largest_topics"]] == [CLICKS]

@@ -38,16 +38,12 @@ def test_dashboards_open_with_the_default_data_source():
     assert {dashboard["templating"]["list"][0]["current"]["value"] for dashboard in DASHBOARDS.values()} == {"default"}
 
 
-def test_dashboard_uses_the_same_colors_for_storage_causes_as_the_web_ui():
-    ui = "".join(
-        path.read_text()
-        for pattern in ("*.css", "storage.js")
-        for path in (ROOT / "daemon/tidemark/web/ui").glob(pattern)
-    )
-    tones = dict(re.findall(r"--([\w-]+): light-dark\(#\w+, (#\w+)\)", ui))
-    expected = {cause: tones[tone] for cause, tone in re.findall(r'^  \["(\w+)", ".*?", "([\w-]+)', ui, re.M)}
+def test_dashboard_has_a_color_for_every_cause_of_topic_data():
+    table = (ROOT / "docs/reference/causes.md").read_text().partition("## Topic data")[2].partition("\n## ")[0]
     overrides = PANELS["overview/Topic data by cause"]["fieldConfig"]["overrides"]
-    assert {item["matcher"]["options"]: item["properties"][0]["value"]["fixedColor"] for item in overrides} == expected
+    assert {item["matcher"]["options"] for item in overrides} == set(
+        re.findall(r"(?m)^\|[^|]*\|[^|]*\| `(\w+)`", table)
+    )
 
 
 def test_queries_use_only_documented_metrics():

@@ -55,7 +55,7 @@ TEST_CASE("a removal from equal disks promises their usage") {
   CHECK(outcome.disks[1].bookie == "bookie-2:8000");
   CHECK(percent(outcome.disks[1].usage_before) == 80);
   CHECK(percent(outcome.disks[1].usage_after) == 20);
-  CHECK(sentence_of(outcome) == "It would leave the disk about 20% full, and free 60.0 GB.");
+  CHECK(sentence_of(outcome) == "It would leave the disk about 20% full, and would free 60.0 GB.");
 }
 
 TEST_CASE("a removal from unequal disks promises their average, and says so") {
@@ -67,7 +67,7 @@ TEST_CASE("a removal from unequal disks promises their average, and says so") {
     CHECK(percent(outcome.disks.at(0).usage_after) == 20);
     CHECK(percent(outcome.disks.at(1).usage_after) == 10);
     CHECK(sentence_of(outcome) ==
-          "It would leave the disk about 15% full on average across the bookies, and free 45.0 GB.");
+          "It would leave the disk about 15% full on average across the bookies, and would free 45.0 GB.");
   }
   SECTION("a larger disk has more weight") {
     bookies[1].capacity_bytes = 400 * kGb;
@@ -97,7 +97,7 @@ TEST_CASE("a removal names only the first of its obstacles") {
   check_outcome(Obstacle::kBookieUnread, "; the effect on the disks is unknown, because a bookie could not be read.");
 
   for (model::BookieView& bookie : bookies) bookie.dir_usage_ratio.clear();
-  check_outcome(Obstacle::kUsageUnknown, "; no disk usage is known.");
+  check_outcome(Obstacle::kUsageUnknown, ".");
 }
 
 TEST_CASE("the lowest compaction threshold decides whether removed data leaves the disks") {

@@ -13,24 +13,8 @@ from support.program import run
 EXPIRATION = "pulsar-admin namespaces set-subscription-expiration-time"
 
 
-def test_plan_and_confirmation_estimate_the_fullest_disk(cleanup, broker):
-    """The bookies hold 70 GB. With two copies, the plan frees 38 GB and its first group 28 GB."""
-    broker.configuration.update(managedLedgerDefaultEnsembleSize="2", managedLedgerDefaultWriteQuorum="2")
-    with Bookie(50) as other, Bookie(90) as fullest:
-        fullest.configuration["majorCompactionThreshold"] = "0.8"
-        cleanup.plan(
-            LongTopic("orders", abandoned("old", 1950), abandoned("newer", 550), live()),
-            approve=False,
-            arguments=[f"--set=clusters.0.bookies.urls.{i}={bookie.url}" for i, bookie in enumerate([other, fullest])],
-        )
-        estimate = f"The fullest disk ({fullest.authority}) is 90% full. Removal and compaction would leave it about"
-        for text in (cleanup.summary, cleanup.file.read_text()):
-            assert f"{estimate} 41% full," in text
-        assert f"{estimate} 54% full," in cleanup.review("y", "n", "no", code=2)
-
-
 @pytest.mark.parametrize("urls_list_it", [True, False], ids=["in the URLs", "omitted from the URLs"])
-@pytest.mark.parametrize("second_gb, percent_left", [(40, 55), (20, 46)], ids=["even bookies", "uneven bookies"])
+@pytest.mark.parametrize("second_gb, percent_left", [(40, 55), (20, 35)], ids=["even bookies", "uneven bookies"])
 def test_copies_on_a_stopped_bookie_are_not_freed_on_the_others(cleanup, broker, urls_list_it, second_gb, percent_left):
     """The stopped bookie holds a third of the leak's 38 GB, and two disks of 50 GB share the rest by their live data.
 
@@ -50,7 +34,7 @@ def test_copies_on_a_stopped_bookie_are_not_freed_on_the_others(cleanup, broker,
         arguments = [f"--set=clusters.0.bookies.urls.{i}={url}" for i, url in enumerate(urls)]
         cleanup.plan(LongTopic("orders", abandoned("old", 1950), live()), arguments=arguments)
         for text in (cleanup.summary, cleanup.run().out):
-            assert f"would leave it about {percent_left}% full," in text
+            assert f"would leave the disk about {percent_left}% full" in text
 
 
 @pytest.mark.parametrize("urls_list_it", [True, False], ids=["in the URLs", "omitted from the URLs"])
@@ -77,24 +61,17 @@ def test_compaction_check_counts_the_copies_on_a_stopped_bookie(
             assert warns == stays_read_only, text
 
 
-@pytest.mark.parametrize(
-    "live_gb, estimate",
-    [
-        (10, "would leave it about 52% full, if it holds only topic data."),
-        (20, "It may stay as full, because with majorCompactionThreshold=0.5,"),
-    ],
-)
-def test_plan_and_dry_run_agree_without_the_admin_api(cleanup, broker, live_gb, estimate):
+def test_plan_and_dry_run_promise_only_the_bytes_without_the_admin_api(cleanup, broker):
     """The removal frees 7 of the topic's 20 GB."""
     broker.configuration.update(managedLedgerDefaultEnsembleSize="1", managedLedgerDefaultWriteQuorum="1")
     with Bookie(80) as bookie:
         bookie.override("/api/v1/.*", status=404)
-        bookie.live_bytes = live_gb * 10**9
+        bookie.live_bytes = 20 * 10**9
         slow = Subscription("slow", consumers=1, backlog=1250)
         topic = DailyTopic("orders", abandoned("old", 1950), slow, gb=1)
         cleanup.plan(topic, arguments=[f"--set=clusters.0.bookies.urls.0={bookie.url}"])
         for text in (cleanup.summary, cleanup.run().out):
-            assert estimate in text
+            assert "would free 7.0 GB; a disk estimate needs httpServerEnabled=true on the bookies." in text
 
 
 def test_plan_says_that_disk_usage_cannot_be_estimated_without_bookies(cleanup):

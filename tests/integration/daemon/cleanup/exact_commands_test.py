@@ -1,4 +1,7 @@
-"""The plan of a printed command lists exactly what the text beside it names, less what it skips with a reason."""
+"""The plan of a printed command lists exactly what the text beside it names, less what it skips with a reason.
+
+It also frees the bytes that its step or page names.
+"""
 
 import json
 import random
@@ -32,14 +35,36 @@ def namespace_of(topic):
     return "/".join(topic.partition("://")[2].split("/")[:2])
 
 
-def follow(command, *more, **placeholders):
-    """Runs a printed `tidemark plan`, and returns the subscriptions that it lists and those that it skips."""
+def plan_of(command, *more, **placeholders):
+    """Runs a printed `tidemark plan`, and returns its JSON."""
     program, *arguments = (placeholders.get(word, word) for word in shlex.split(command))
     assert (program, arguments[0], arguments[-2:]) == ("tidemark", "plan", ["--out", "plan.yaml"])
     plan = run(*arguments[:-2], "--format", "json", *more).json()
     assert all(row["reason"] for row in plan["skipped"])
     assert not any(row.get("may_be_in_use") for row in plan["remove"])
+    return plan
+
+
+def members_of(plan):
+    """Returns the subscriptions that a plan lists, and those that it skips."""
     return set(map(key_of, plan["remove"])), set(map(key_of, plan["skipped"]))
+
+
+def follow(command, *more, **placeholders):
+    return members_of(plan_of(command, *more, **placeholders))
+
+
+def check_freed_bytes(report, step, plan):
+    """A step counts every copy on the disks, with its entry headers. A plan counts the topic data once."""
+    if step["frees_bytes"] is None or plan["frees_bytes"] is None:
+        return
+    planned = sum(row["frees_bookie_bytes"] for row in plan["remove"])
+    assert (step["frees_bytes"] == 0) == (planned == 0), step
+    if disks := report["storage"]["disks"]:
+        disk_bytes_per_byte = disks["topic_bytes"] / sum(report["storage"]["by_cause"].values())
+        assert step["frees_bytes"] == pytest.approx(planned * disk_bytes_per_byte, rel=0.02), step
+    if named := re.search(r"would free [\d.]+ .?B", step["summary"]):
+        assert named[0] in plan["summary"][0], step
 
 
 def labels_of(text):
@@ -60,7 +85,9 @@ def check_steps(report, *more, **placeholders):
     steps = [step for step in report["actions"] if re.match(r"tidemark plan .*plan\.yaml$", step["command"] or "")]
     steps = [step for step in steps if "too large to track" not in step["summary"]]
     for step in steps:
-        listed, skipped = follow(step["command"], *more, **placeholders)
+        plan = plan_of(step["command"], *more, **placeholders)
+        check_freed_bytes(report, step, plan)
+        listed, skipped = members_of(plan)
         is_named = labels_of(step["summary"])
         named = {key_of(row) for row in report["cursors"] if is_named(row)}
         if total := re.match(r"Review (\d+) subscriptions", step["summary"]):
@@ -100,8 +127,10 @@ def test_steps_of_a_generated_cluster(seed):
             )
         )
     with Broker(topics) as broker, Bookie(88) as bookie:
-        bookie.disk_bytes = 100 * 10**9
+        broker.configuration.update(managedLedgerDefaultEnsembleSize="1", managedLedgerDefaultWriteQuorum="1")
+        bookie.disk_bytes = 50 * 10**9
         report = run("scan", broker.url, f"--set=clusters.0.bookies.urls.0={bookie.url}", "--format", "json").json()
+        assert report["storage"]["disks"]
         assert check_steps(report, *options(FAST)) > 0
 
 
@@ -120,7 +149,7 @@ def generated_page(generator, owners):
     """Returns the parameters of a page of the web UI, and the subscriptions that it shows."""
     topic = generator.choice(sorted(owners))[0]
     names = sorted(name for place, name in owners if place == topic)
-    some = generator.sample(names, generator.randint(1, 4))
+    some = generator.sample(names, generator.choice([1, 2, 4, len(names)]))
     kind = generator.choice(["ticks", "candidates", "filter", "filter"])
     if kind == "ticks":
         return {"topic": topic, "remove": some}, {(topic, name) for name in some}
@@ -157,8 +186,14 @@ def test_commands_of_generated_pages(seed):
         for _ in range(12):
             parameters, shown = generated_page(generator, owners)
             command = api.get("plan-command", **parameters)["command"]
-            planned = follow(command, CONFIG_FILE=daemon.config) if command else (set(), set())
-            assert planned == (shown, set()), (parameters, command)
+            if not command:
+                assert not shown, parameters
+                continue
+            plan = plan_of(command, CONFIG_FILE=daemon.config)
+            assert members_of(plan) == (shown, set()), (parameters, command)
+            if "remove" in parameters or "candidates" in parameters:
+                selection = api.get("topic", **parameters)["selection"]
+                assert plan["frees_bytes"] == selection["all_partitions"]["frees_bytes"], (parameters, command)
 
 
 def test_command_for_thousands_of_ticked_subscriptions(broker):

@@ -7,7 +7,7 @@ import pytest
 
 from support.aged_topic import AgedTopic
 from support.fake_bookie import Bookie
-from support.fake_broker import BROKER_STATS, TOPOLOGY, Broker, Subscription, Topic, topic_name
+from support.fake_broker import BROKER_STATS, TOPOLOGY, Broker, Subscription, Topic, refusing_url, topic_name
 from support.program import options, run, scan, states
 from support.waiting import wait_until
 
@@ -62,8 +62,8 @@ def active_errors(daemon):
     "count, fault, severity",
     [
         (1, DEAD, "warning"),
-        (2, DEAD, "critical"),
-        (2, {"status": 503}, "critical"),
+        (2, DEAD, "warning"),
+        (2, {"status": 503}, "warning"),
         (2, {"status": 403}, None),
         (3, DEAD, None),
     ],
@@ -71,7 +71,7 @@ def active_errors(daemon):
 def test_scan_counts_unresponsive_bookies_as_down_only_if_another_bookie_responds(
     broker, bookies, count, fault, severity
 ):
-    """There are three bookies, and the ensemble size is 2."""
+    """There are three bookies, and the ensemble size is 2. A scan sees no write fail, so it does not page."""
     for bookie in bookies[:count]:
         bookie.override(".*", **fault)
     assert shortage(scan(broker.url, **urls_of(bookies)).json()) == severity
@@ -79,15 +79,37 @@ def test_scan_counts_unresponsive_bookies_as_down_only_if_another_bookie_respond
     assert (checked.code, checked.out.count("FAIL  bookie")) == (1, count), checked
 
 
-def test_daemon_has_a_critical_finding_while_all_known_bookies_stop_responding(broker, bookies, serve):
+def test_blocked_metrics_ports_do_not_page(broker, bookies):
+    ids = [f"bookie-{i}:3181" for i in range(3)]
+    broker.override(TOPOLOGY["bookies"], body=json.dumps({"bookies": [{"bookieId": one} for one in ids]}))
+    bookies[0].list_as_registered(*ids)
+    urls = urls_of(bookies) | {f"clusters.0.bookies.urls.{i}": refusing_url() for i in (1, 2)}
+    assert "critical" not in {finding["severity"] for finding in scan(broker.url, **urls).json()["findings"]}
+
+
+class FailingTopic(Topic):
+    """While `fails` is true, it receives messages and stores none."""
+
+    fails = False
+    received = 0
+
+    def broker_stats(self):
+        self.received += self.fails
+        stats = super().broker_stats()
+        return stats | {"msgInCount": stats["msgInCount"] + self.received}
+
+
+def test_silent_bookies_are_a_warning_until_writes_fail(broker, bookies, serve):
+    topic = FailingTopic("orders", Subscription("live", consumers=1))
+    broker.topics = [topic]
     broker.stats_seconds = 1
     daemon = serve(broker.url, overrides=urls_of(bookies))
     daemon.wait_total(2, "tidemark_bookie_state")
     for bookie in bookies:
         bookie.override(".*", **DEAD)
-    wait_until(
-        lambda: shortage(daemon.findings()) == "critical", "no topic has grown since the bookies stopped responding"
-    )
+    wait_until(lambda: shortage(daemon.findings()) == "warning", "no topic has grown since the bookies went silent")
+    topic.fails = True
+    wait_until(lambda: shortage(daemon.findings()) == "critical", "a topic has received messages without growing")
     assert daemon.total("tidemark_finding", rule="writable_bookies_low", severity="critical", cause="unconfirmed") == 1
     assert daemon.values("tidemark_bookie_state") == []
     assert {bookie["status"] for bookie in json.loads(daemon.get("/api/v1/bookies")[1])["bookies"]} == {
@@ -138,7 +160,7 @@ def test_metadata_store_outage_is_reported_and_bookies_get_no_request_that_needs
     bookies[0].override(".*", **DEAD)
     for command in "scan", "check":
         result = run(command, broker.url, *options({**urls_of(bookies), "poll.ledger_list_interval": "1h"}))
-        assert result.code == 1 and "The metadata store appears to be down" in result.out, result
+        assert result.code == 1 and "The metadata store appears to be down" in " ".join(result.out.split()), result
     assert not any(bookie.requests_to(STORE_QUERIES) for bookie in bookies)
 
 
