@@ -41,7 +41,7 @@ paths:
                       not_monitored: []
                       access:
                         mode: direct
-                        description: "access mode: direct (reading the stats of each broker)"
+                        description: "direct (reading the stats of each broker)"
                         not_visible: []
                       coverage: {listed: 120, evaluated: 118, unknown: 2}
                       inspection_queue_length: 0

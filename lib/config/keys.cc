@@ -52,7 +52,7 @@ Key http_header_key(const char* name, std::vector<std::string> HttpHeader::* lis
   };
   key.get = [=](Settings settings, const Index& index) { return *find(settings, index); };
   // Validation has nothing to do: headers are optional, and key.set has already checked each value.
-  key.check = [](const Settings&, std::vector<Error>&) {};
+  key.check = [](const Settings&) { return std::vector<std::pair<std::string, Error>>{}; };
   key.values = [list, path = key.path](const Settings& settings) {
     std::map<std::string, std::string> printed;
     for (const auto& [header_name, header] : settings.restore.http_headers) {

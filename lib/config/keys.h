@@ -36,8 +36,8 @@ struct Key {
   // Returns this key's value as it is written in the configuration file. A list index equal to the list's size returns
   // the default value. Larger indexes are not allowed.
   std::function<std::string(Settings, const Index&)> get;
-  // Appends an error, prefixed with the key name, for each value of this key that is invalid or missing.
-  std::function<void(const Settings&, std::vector<Error>&)> check;
+  // Returns an error for each value of this key that is invalid or missing, with the value's display_path().
+  std::function<std::vector<std::pair<std::string, Error>>(const Settings&)> check;
   // Returns this key's value in every list entry, by its display_path(). The values can be secrets.
   std::function<std::map<std::string, std::string>(const Settings&)> values;
   // Returns true if the value `text` is a secret. --set rejects such a value, because other users can see command

@@ -86,12 +86,14 @@ Key row(std::string path, std::tuple<Members...> members, Kind kind, std::string
     auto* target = std::apply([&](auto... m) { return locate_setting(settings, index.entries.data(), m...); }, members);
     return parse_and_store(target, kind, text);
   };
-  const auto check = [=](const Settings& settings, std::vector<Error>& errors) {
+  const auto check = [=](const Settings& settings) {
+    std::vector<std::pair<std::string, Error>> errors;
     const auto visitor = [&](const auto& value, const Index& index) {
-      if (auto valid = kind.check(value); !valid) errors.push_back(valid.error().at(display_path(path, index)));
+      if (auto valid = kind.check(value); !valid) errors.emplace_back(display_path(path, index), valid.error());
     };
     Index index{};
     std::apply([&](auto... m) { visit_setting(settings, index, 0, visitor, m...); }, members);
+    return errors;
   };
   const auto values = [=](const Settings& settings) {
     std::map<std::string, std::string> printed;

@@ -30,8 +30,6 @@ class Validator {
       return;
     found_.add(Error(Errc::kConfig, std::move(message)));
   }
-  // Adds an error of the form "key: problem", unless that configuration key is already invalid.
-  void reject(const Error& error) { reject({error.text().substr(0, error.text().find(": "))}, error.text()); }
 
   const ValidationErrors& found() const { return found_; }
 
@@ -109,9 +107,9 @@ void check_clusters(const Settings& settings, Validator& validator) {
 
 Result<void> validate(const Settings& settings, const ValidationErrors& before) {
   Validator validator(before);
-  std::vector<Error> values;
-  for (const auto& key : keys()) key.check(settings, values);
-  for (const auto& error : values) validator.reject(error);
+  for (const auto& key : keys()) {
+    for (const auto& [path, error] : key.check(settings)) validator.reject({path}, error.at(path).text());
+  }
   check_credentials(settings.restore.auth, settings.restore.tls, "restore", validator);
   check_clusters(settings, validator);
   // Reject a namespace pattern that cannot match a slash, such as "shop". It would never match "tenant/namespace", so
@@ -119,8 +117,7 @@ Result<void> validate(const Settings& settings, const ValidationErrors& before) 
   const auto check_namespace = [&](const NamePattern& pattern, const std::string& key) {
     static const Syntax single_names(R"([\w|()^$-]+)");
     if (single_names.matches(pattern.text()))
-      validator.reject(
-          Error{Errc::kConfig, key + ": the pattern must match TENANT/NAMESPACE; for a whole tenant, write TENANT/.*"});
+      validator.reject({key}, key + ": the pattern must match TENANT/NAMESPACE; for a whole tenant, write TENANT/.*");
   };
   for (std::size_t i = 0; i < settings.clusters.size(); ++i) {
     const auto& namespaces = settings.clusters[i].namespaces;

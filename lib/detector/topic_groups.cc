@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "detector/naming/learned_groups.h"
-#include "model/name_glob.h"
 
 namespace tidemark::detector {
 namespace {
@@ -52,16 +52,22 @@ bool may_have_random_name(const CursorContext& c) {
   return c.is_subscription() && !is_job && !c.history.verdict.is_lookalike;
 }
 
-bool has_group_by_name(const model::CursorVerdict& verdict) {
-  return verdict.group != model::escape_as_glob(verdict.cursor);
+// Returns the groups by name that have several members. A single member may have a further random part in its name.
+std::set<std::string> shared_groups_by_name(std::span<const model::CursorVerdict> verdicts) {
+  std::set<std::string_view> seen;
+  std::set<std::string> shared;
+  for (const model::CursorVerdict& verdict : verdicts) {
+    if (!verdict.group.empty() && !seen.insert(verdict.group).second) shared.insert(verdict.group);
+  }
+  return shared;
 }
 
-// False for nearly all topics, which saves the comparison.
 bool may_have_unrecognized_leak(std::span<const CursorContext> cursors,
                                 std::span<const model::CursorVerdict> verdicts) {
   if (std::cmp_less(std::ranges::count_if(cursors, is_leftover), kMinLeftovers)) return false;
+  const std::set<std::string> shared = shared_groups_by_name(verdicts);
   for (std::size_t i = 0; i < cursors.size(); ++i) {
-    if (is_leftover(cursors[i]) && !has_group_by_name(verdicts[i])) return true;
+    if (is_leftover(cursors[i]) && !shared.contains(verdicts[i].group)) return true;
   }
   return false;
 }
@@ -84,11 +90,15 @@ GroupMemory assign_learned_groups(std::span<const CursorContext> cursors, const 
     if (!created_ms || !may_have_random_name(c) || origins.configures_group_of(verdict.cursor)) continue;
     if (verdict.group.empty()) verdict.group = origins.infer_origin(verdict.cursor).group;
     compared.push_back({.name = verdict.cursor,
-                        .group_by_name = has_group_by_name(verdict) ? verdict.group : std::string_view(),
+                        .group_by_name = verdict.group,
                         .created_ms = *created_ms,
                         .used_until_ms = used_until(c, *created_ms),
                         .is_leftover = is_leftover(c)});
     indices.push_back(i);
+  }
+  const std::set<std::string> shared = shared_groups_by_name(verdicts);
+  for (ComparedSubscription& subscription : compared) {
+    if (!shared.contains(std::string(subscription.group_by_name))) subscription.group_by_name = {};
   }
   const CursorContext& any = cursors.front();
   learn_groups(compared, memory.groups, any.now, any.thresholds.leak_ends_after());

@@ -26,9 +26,10 @@ struct Exchange {
   // True if Tidemark was requesting each topic separately, because the brokers' bulk statistics were unavailable.
   bool per_topic = false;
   // The remaining members are not saved in recordings.
-  std::string reason = {};  // the explanation in an error response; empty if it has none
-  std::string error = {};   // why no response was received, with the URL
-  bool too_large = false;   // the response exceeded poll.max_response_bytes
+  std::string reason = {};   // the explanation in an error response; empty if it has none
+  std::string error = {};    // why no response was received, with the URL
+  bool too_large = false;    // the response exceeded poll.max_response_bytes
+  bool was_refused = false;  // the server's host rejected the connection
 };
 
 }  // namespace tidemark::model

@@ -9,12 +9,12 @@ namespace tidemark::daemon {
 
 std::string describe_access(const inventory::ClusterState& state) {
   const auto mode = state.access.mode();
-  if (mode == inventory::AccessMode::kDirect) return "access mode: direct (reading the stats of each broker)";
+  if (mode == inventory::AccessMode::kDirect) return "direct (reading the stats of each broker)";
   const std::string tenant = fmt::to_string(fmt::join(state.options.filter.tenant_names(), ", "));
   const auto* reason = mode == inventory::AccessMode::kProxy ? "no broker is reachable at its advertised address"
                                                              : "the role may not read broker stats";
   if (mode == inventory::AccessMode::kRestarted) reason = "the brokers report no loaded topics yet";
-  return fmt::format("access mode: {} ({}; reading each topic{} through {})", name_of(mode), reason,
+  return fmt::format("{} ({}; reading each topic{} through {})", name_of(mode), reason,
                      tenant.empty() ? "" : " of tenant " + tenant, state.options.seed);
 }
 
@@ -48,7 +48,7 @@ std::vector<std::string> access_notices(const inventory::ClusterState& state) {
   std::vector<std::string> notices;
   if (const auto warning = version_warning(state.topology.version())) notices.push_back(*warning);
   if (state.access.is_per_topic())
-    notices.push_back(describe_access(state) + "; `tidemark check` lists what it cannot see");
+    notices.push_back("access mode: " + describe_access(state) + "; `tidemark check` lists what it cannot see");
   // An admin API request can make a broker load an unloaded topic. Report such loads unless the user asked for them.
   if (state.triggered_topic_loads > 0 && !state.options.load_topics) {
     notices.push_back("this run made the brokers load " + counted(state.triggered_topic_loads, "topic") +

@@ -11,7 +11,8 @@
 
 namespace tidemark::daemon {
 
-// Returns one line on how Tidemark reads the cluster, such as "access mode: direct (reading the stats of each broker)".
+// Returns the access mode and how Tidemark reads the cluster in it, such as "direct (reading the stats of each
+// broker)".
 std::string describe_access(const inventory::ClusterState& state);
 
 // Lists what Tidemark cannot see with its current access and settings, such as "the health of individual brokers".

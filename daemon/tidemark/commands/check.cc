@@ -251,7 +251,7 @@ Result<int> check_cluster(const config::Settings& settings, const config::Cluste
   std::cout << "\n";
   const auto& state = running->inventory().state();
   if (result.any_broker_responded()) {
-    std::cout << "  " << describe_access(state) << "\n";
+    std::cout << "  access mode: " << describe_access(state) << "\n";
     for (const auto& limit : list_unavailable_data(state)) std::cout << "  cannot see: " << limit << "\n";
     for (const auto& gap : result.snapshot->missing_data_notes)
       std::cout << "  " << report::escape_unprintable(gap) << "\n";

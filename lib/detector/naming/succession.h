@@ -22,7 +22,8 @@ inline constexpr Duration kMaxHandoverTime = std::chrono::minutes{10};
 // A durable subscription, as compared with the others of its topic. The views must outlive it.
 struct ComparedSubscription {
   std::string_view name;
-  std::string_view group_by_name;  // such as "web-*"; empty if the name has no unmistakably generated part
+  std::string_view
+      group_by_name;  // such as "web-*"; empty unless other names differ only in unmistakably generated parts
   TimeMs created_ms = 0;
   TimeMs used_until_ms = 0;  // the current time while it has a consumer
   bool is_leftover = false;  // it has no consumer

@@ -220,6 +220,7 @@ asio::awaitable<Result<std::shared_ptr<Connection>>> Client::State::connect(Call
   if (!context) co_return context.error();
   auto connection = pool->create(call->origin);
   const auto connected = co_await connection->connect(*addresses, proxy, *context, call->connect_deadline);
+  if (connection->was_refused() && !proxy && call->options.on_refusal) call->options.on_refusal();
   if (!connected) co_return connected.error();
   co_return connection;
 }

@@ -67,6 +67,7 @@ struct GetOptions {
   bool new_connection = false;  // Bypasses pooled connections, so that a load balancer selects a server again.
   // Optional. Called if the request fails during DNS lookup, TCP connect or TLS handshake, and so was not delivered.
   std::function<void()> on_connect_failure;
+  std::function<void()> on_refusal;  // Optional. Also called if the server itself has refused the connection.
   // If true, credentials that appear in the response body are replaced with asterisks instead of failing the request.
   // This requires buffering the whole body.
   bool mask_credentials = false;

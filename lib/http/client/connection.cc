@@ -72,6 +72,7 @@ asio::awaitable<Result<void>> Connection::connect_to(std::string address, std::u
     // Disable Nagle's algorithm, which would only delay small requests.
     if (!ec) stream.socket().set_option(tcp::no_delay(true), ec);
   }
+  was_refused_ = ec == asio::error::connection_refused;
   if (!ec) co_return Result<void>{};
   const auto error = to_connection_error(ec);
   if (error.code() == Errc::kTimeout)

@@ -38,6 +38,8 @@ class Connection {
   std::chrono::steady_clock::time_point created_at() const { return created_at_; }
   Stream& stream() { return *stream_; }  // Call only after connect() has succeeded.
   void close();
+  // True if the last address that connect() tried has refused the connection.
+  bool was_refused() const { return was_refused_; }
 
  private:
   Error to_connection_error(const boost::system::error_code& ec) const;
@@ -50,6 +52,7 @@ class Connection {
   std::chrono::steady_clock::time_point created_at_ = std::chrono::steady_clock::now();
   std::optional<Stream> stream_;  // The socket is recreated for every connection attempt.
   bool closed_ = false;
+  bool was_refused_ = false;
 };
 
 }  // namespace tidemark::http

@@ -314,6 +314,7 @@ asio::awaitable<Poller::Outcome> Poller::fetch(Call call) {
     outcome.connect_failed = attempt.connect_failed;
     outcome.exchange.error = formats::escape_for_log(outcome.error->text());
     outcome.exchange.timed_out = attempt.timed_out();
+    outcome.exchange.was_refused = attempt.was_refused;
     co_return outcome;
   }
   const auto sent_ms = poll_start_ms_ + (attempt.sent - started_).count();

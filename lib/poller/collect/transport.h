@@ -51,6 +51,7 @@ struct Attempt {
   Result<http::Head> head = Error{};
   std::optional<urls::Origin> server = {};  // the last server contacted, after redirects; empty if nothing was sent
   bool connect_failed = false;              // `server` accepted no connection
+  bool was_refused = false;                 // its host has rejected the connection
   // If the request was for a URL with several hosts: the host that got it, and the number of other hosts.
   std::optional<urls::Origin> url_host = {};
   std::size_t other_url_hosts = 0;

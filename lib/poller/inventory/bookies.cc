@@ -4,10 +4,8 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <cmath>
 #include <ranges>
-#include <system_error>
 #include <utility>
 
 #include "base/units.h"
@@ -241,7 +239,7 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   // Any result but a timeout shows that the bookie's HTTP server is no longer blocked. A refused connection means that
   // the process has ended.
   if (!exchange.timed_out) bookie.blocked_by_store_query = false;
-  before.refuses_connection = exchange.error.find(std::generic_category().message(ECONNREFUSED)) != std::string::npos;
+  before.refuses_connection = exchange.was_refused;
   if (exchange.status != 200) {
     before.reachable = false;
     before.problem = describe_metrics_failure(exchange);

@@ -79,7 +79,7 @@ export async function statusPage({ status, cluster }) {
         null,
         facts(
           ["Cluster", name(cluster.name)],
-          ["Access", access.description.replace(/^access mode: /, "")],
+          ["Access", access.description],
           access.not_visible.length > 0 && ["Not visible", access.not_visible.map((text) => el("div", text))],
           ["Scope", notMonitored.length ? notMonitored.map((text) => el("div", text)) : "Whole cluster"],
           ["Topics not read yet", format.number(poll.pending_topics)],

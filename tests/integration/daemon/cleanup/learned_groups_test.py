@@ -152,3 +152,15 @@ def test_restart_during_an_outage_keeps_the_count_growth_and_the_quota_warning(b
     broker.override(".*", status=503)
     with Daemon(broker.url, state__path=tmp_path) as daemon:
         wait_until(lambda: expected <= warnings(daemon), lambda: f"both findings; got {warnings(daemon)}")
+
+
+def test_names_that_each_have_a_group_of_their_own_by_name_are_one_leak(cleanup):
+    """Only the hash at the end of each name is unmistakably generated."""
+    generator = random.Random(1)
+
+    def name():
+        return f"relay-{''.join(generator.choices(string.ascii_lowercase, k=8))}-{generator.getrandbits(128):032x}"
+
+    leaked = [Lived(name(), 20 + i + 1, 20 + i) for i in range(12)]
+    plan = cleanup.plan(DatedTopic("orders", *leaked, live()), approve=False)
+    assert [len(group["cursors"]) for group in plan["remove"]] == [12]
