@@ -457,8 +457,7 @@ class Cleanup {
     const auto approved = static_cast<std::size_t>(std::ranges::count_if(removals, &cleanup::PlannedRemoval::approved));
     if (!arguments_.apply)
       print(cleanup::approval_text({approved, summary.storage.predicted()}, summary.waiting, declined.size()));
-    if (summary.partly_checked > 0)
-      print("The checks that --apply adds may keep some of them, and less is then freed.");
+    if (summary.partly_checked > 0) print("--apply makes further checks, which may keep some of these subscriptions.");
     if (summary.waiting.subscriptions > 0 && approved == 0)
       print("To approve a group, set `approved: true` in the plan, pass --approve GLOB, or use --apply on a terminal.");
     return summary;

@@ -704,7 +704,7 @@ components:
           summary: {type: string, description: "At most three sentences: what to do, why, and what it loses."}
           blocks_writes: {type: boolean, description: The cause makes producers fail now.}
           held_bytes: {type: integer, description: "The disk space that the cause is known to take, counting all copies."}
-          frees_bytes: {type: [integer, "null"], description: The disk space that the action frees after a compaction. Null if unknown.}
+          frees_bytes: {type: [integer, "null"], description: "The disk space that the action frees after a compaction, counting all copies. Null if unknown."}
           loses: {type: string, description: Empty if nothing is lost.}
           essential: {type: boolean, description: A shortened list must keep this step.}
           command: {type: string, description: Empty if the step has no command.}

@@ -232,7 +232,7 @@ class Planner {
     if (lacks_stats(topic, *cursor) && !is_gone_and_not_reconnecting(verdict))
       return "the topic's stats, which show its last use, were not read";
     if (detector::may_have_been_used_within(verdict, snapshot_.at_ms, window))
-      return "the time of its last use is unknown (a topic load resets it)";
+      return "a topic load has erased the time of its last use";
     return {};
   }
 

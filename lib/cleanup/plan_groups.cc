@@ -118,7 +118,12 @@ PlannedGroup make_planned_group(const results::Group& found, std::vector<Planned
   group.ns = model::namespace_of(found.worst.topic);
   group.name = found.name();
   group.frees = {found.frees_bytes.value_or(0), 0, found.frees_complete};
-  if (found.overlap) group.overlap = overlap_text(*found.overlap);
+  if (found.overlap) {
+    // A plan lists the suspect and the idle members of a group separately.
+    results::Overlap overlap = *found.overlap;
+    std::ranges::replace(overlap.names, group.name, "other members of its group");
+    group.overlap = overlap_text(overlap);
+  }
   group.not_listed = found.unlisted_idle;
   group.prevention = detector::prevention_advice_for(found.worst.origin);
   TimeMs seen_ms = 0;

@@ -19,7 +19,7 @@ constexpr std::array<CauseDescriptor, static_cast<std::size_t>(Cause::kOtherFile
      "The backlog of an inactive subscription in the hour after a broker restart, while a plan waits for its "
      "consumer."},
     {Cause::kIdle, Category::kNoConsumer, Loss::kIdleBacklog, "idle", "idle", FindingCause::kIdle,
-     "The backlog of a subscription that has not lacked a consumer for long enough to be in the default plan."},
+     "The backlog of a subscription whose consumer left too recently for the default plan."},
     {Cause::kJustUsed, Category::kRecentlyUsed, Loss::kIdleBacklog, "idle", "idle", FindingCause::kIdle,
      "The backlog of a subscription whose consumer left within the last hour."},
     {Cause::kScheduledJob, Category::kBacklog, Loss::kIdleBacklog, "lagging", "idle", FindingCause::kIdle,

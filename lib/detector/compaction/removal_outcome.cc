@@ -23,6 +23,10 @@ namespace {
 
 using Bookies = std::span<const model::BookieView>;
 
+double used_bytes_of(const model::BookieView& bookie) {
+  return mean_usage(bookie).value_or(0) * static_cast<double>(bookie.capacity_bytes.value_or(0));
+}
+
 // Sets the outcome's disks and their average, if they lose `bytes` together. A bookie spreads its ledgers evenly over
 // its directories, so its fullest one stands for it.
 void add_disks(const BookieFacts& facts, Bookies registered, std::int64_t bytes, RemovalOutcome& outcome) {
@@ -61,8 +65,8 @@ void add_threshold(Bookies registered, const FreedByBookie& freed, std::int64_t 
   double live_bytes = 0;
   double remaining_bytes = 0;
   for (const model::BookieView& bookie : registered) {
-    const double used = mean_usage(bookie).value_or(0) * static_cast<double>(bookie.capacity_bytes.value_or(0));
-    const double live = bookie.live_bytes > 0 ? static_cast<double>(bookie.live_bytes.value_or(0)) : used;
+    const double live =
+        bookie.live_bytes > 0 ? static_cast<double>(bookie.live_bytes.value_or(0)) : used_bytes_of(bookie);
     live_bytes += live;
     remaining_bytes += std::max(0.0, live - static_cast<double>(freed.at(bookie.name)));
   }
@@ -73,7 +77,17 @@ void add_threshold(Bookies registered, const FreedByBookie& freed, std::int64_t 
   outcome.read_threshold = strictest.compaction.major_threshold;
 }
 
-Obstacle find_obstacle(Bookies registered, const RemovalOutcome& outcome) {
+// The topics and the disks are read at different times, and a bookie writes its cache later still.
+bool do_topics_exceed_disks(const BookieFacts& facts, Bookies registered) {
+  constexpr double kMaxExcess = 1.25;
+  const FreedByBookie shares = divide_freed_bytes(facts.bookies, facts.cluster, facts.cluster.topic_bytes.value_or(0));
+  double excess_bytes = 0;
+  for (const model::BookieView& bookie : registered)
+    excess_bytes += static_cast<double>(shares.at(bookie.name)) - kMaxExcess * used_bytes_of(bookie);
+  return excess_bytes > 0;
+}
+
+Obstacle find_obstacle(const BookieFacts& facts, Bookies registered, const RemovalOutcome& outcome) {
   const auto has_usage = [](const model::BookieView& bookie) { return mean_usage(bookie).has_value(); };
   if (std::ranges::none_of(registered, has_usage)) return Obstacle::kUsageUnknown;
   const auto is_unread = [&](const model::BookieView& bookie) {
@@ -81,6 +95,7 @@ Obstacle find_obstacle(Bookies registered, const RemovalOutcome& outcome) {
   };
   if (std::ranges::any_of(registered, is_unread)) return Obstacle::kBookieUnread;
   if (!std::ranges::all_of(registered, &model::BookieView::has_admin_api)) return Obstacle::kSizeUnknown;
+  if (do_topics_exceed_disks(facts, registered)) return Obstacle::kSizesDisagree;
   if (!outcome.compaction.refusals.empty()) return Obstacle::kCompactionUnsafe;
   return outcome.threshold_allows ? Obstacle::kNone : Obstacle::kThresholdMaySkip;
 }
@@ -92,6 +107,8 @@ std::string obstacle_clause(const RemovalOutcome& outcome) {
       return "; the effect on the disks is unknown, because a bookie could not be read";
     case Obstacle::kSizeUnknown:
       return "; a disk estimate needs httpServerEnabled=true on the bookies";
+    case Obstacle::kSizesDisagree:
+      return "; the effect on the disks is unknown, because the topics report more data than the disks hold";
     case Obstacle::kCompactionUnsafe:
       return ", but compacting the bookies is not safe yet";
     case Obstacle::kThresholdMaySkip:
@@ -116,7 +133,7 @@ RemovalOutcome predict_removal(const BookieFacts& facts, const FreedStorage& fre
   outcome.compaction = ClusterCompactionCheck(registered, freed_by_bookie, facts.earlier);
   add_disks(facts, registered, freed.disk_bytes + deleted_bytes, outcome);
   add_threshold(registered, freed_by_bookie, deleted_bytes, outcome);
-  outcome.obstacle = find_obstacle(registered, outcome);
+  outcome.obstacle = find_obstacle(facts, registered, outcome);
   return outcome;
 }
 

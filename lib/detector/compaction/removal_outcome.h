@@ -22,6 +22,7 @@ enum class Obstacle : std::uint8_t {
   kUsageUnknown,      // no bookie reports its disk usage
   kBookieUnread,      // the metrics or the settings of a bookie could not be read
   kSizeUnknown,       // a bookie has no admin API
+  kSizesDisagree,     // the topics report far more data than the disks hold, as during a cleanup
   kCompactionUnsafe,  // see RemovalOutcome::compaction
   kThresholdMaySkip,  // the entry logs would keep too much live data to be compacted
 };

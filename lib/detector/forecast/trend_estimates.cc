@@ -55,13 +55,36 @@ double days_left_at(double target, double per_day, const results::Disk& disk, co
   return days_left;
 }
 
+double mean_between(const std::vector<history::Point>& points, TimeMs from, TimeMs to) {
+  constexpr int kSamples = 6;
+  double sum = 0;
+  for (int i = 0; i < kSamples; ++i) sum += value_at(points, from + (to - from) * (2 * i + 1) / (2 * kSamples));
+  return sum / kSamples;
+}
+
+// Returns the factor by which the daily cycle will raise the traffic in the next hours, compared with the last
+// `length`. It counts only as far as each of the last two days shows it, because a surge began on one of them.
+double coming_traffic_factor(const history::TimeSeriesStore& store, TimeMs now, Duration length) {
+  constexpr Duration kDay = std::chrono::hours{24};
+  const std::vector<history::Point> rates = points_in(store, kPublishRateSeries);
+  if (time_covered_by(rates) < 2 * kDay + length) return 1;
+  double factor = results::kUnlimited;
+  for (const TimeMs then : {now - kDay.count(), now - 2 * kDay.count()}) {
+    const double before = mean_between(rates, then - length.count(), then);
+    if (before <= 0) return 1;
+    factor = std::min(factor, mean_between(rates, then, then + kRecentTrendWindow.count()) / before);
+  }
+  return std::max(1.0, factor);
+}
+
 // A steady rise counts if it has lasted the whole kRecentTrendWindow, or if repeating it twice fills the disk.
 void add_recent_rises(const results::Disk& disk, const UsageSeries& usage, const history::TimeSeriesStore& store,
                       std::vector<results::Estimate>& estimates) {
   const std::vector<RecentRise> rises = find_recent_rises(recent_usage_history(disk, store));
   if (rises.empty() || is_routine_rise(disk, usage, rises.front())) return;
   for (const RecentRise& rise : rises) {
-    const double per_day = rise.size / in_days(rise.length);
+    const double per_day =
+        rise.size / in_days(rise.length) * coming_traffic_factor(store, usage.back().at, rise.length);
     const double days = std::max(0.0, disk.limit - disk.usage) / per_day;
     const results::Estimate estimate{Assumption::kRiseContinues, days, per_day, rise.length};
     const bool counts = rise.length == kRecentTrendWindow || estimate.gives_date();

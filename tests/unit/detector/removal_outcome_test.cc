@@ -100,6 +100,16 @@ TEST_CASE("a removal names only the first of its obstacles") {
   check_outcome(Obstacle::kUsageUnknown, ".");
 }
 
+TEST_CASE("no usage is promised while the topics still report data that a cleanup has taken off the disks") {
+  const Bookies bookies = bookies_at({0.3, 0.3});
+  const auto obstacle_with = [&](std::int64_t topic_gb) {
+    const detector::BookieFacts facts{.bookies = bookies, .cluster = {.topic_bytes = topic_gb * kGb}};
+    return detector::predict_removal(facts, {.bytes = 25 * kGb, .disk_bytes = 50 * kGb}).obstacle;
+  };
+  CHECK(obstacle_with(62) == Obstacle::kNone);
+  CHECK(obstacle_with(84) == Obstacle::kSizesDisagree);
+}
+
 TEST_CASE("the lowest compaction threshold decides whether removed data leaves the disks") {
   Bookies bookies = bookies_at({0.8, 0.8});
   bookies[0].compaction.major_threshold = 0.8;

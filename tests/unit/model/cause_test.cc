@@ -20,8 +20,8 @@ constexpr const char* kIntroduction = R"(# Causes of disk usage
 
 <!-- Generated from the table in lib/model/cause.cc. Update with: tests/run.sh update -->
 
-Every byte on the bookies' disks has one cause. The bars, the next steps, the JSON output, the metrics and the web UI add
-up the same bytes, and each uses its column of the tables below. Several causes can share a name.
+Every byte on the bookies' disks has one cause. All outputs add up the same bytes, but they name the causes differently.
+The tables below give those names. Several causes can share one.
 
 If several cursors or a retention policy need the same byte, it belongs to the first of these: the retention
 policy, a cursor that no cleanup would remove, and the slowest cursor.

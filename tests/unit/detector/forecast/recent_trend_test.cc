@@ -30,6 +30,18 @@ TEST_CASE("a surge has a date with twelve hours left, and pages with six") {
   CHECK(is_about(days_left(evaluation), row.has_date ? row.hours_left / 24 : kNever));
 }
 
+// On the fourth day, usage has grown by 2% per hour since midnight. At 7:00, the disks have 16% of room.
+TEST_CASE("a surge at night speeds up with the traffic of the coming day") {
+  const double daytime_factor = GENERATE(1.0, 2.0);
+  TestCluster cluster = cluster_without_growth();
+  const Evaluated evaluation = cluster.watch(78.5 / 24, [&](double day) {
+    const auto hour = std::llround(24 * day) % 24;
+    cluster.topics[0].gb_per_day = hour >= 7 && hour < 19 ? 3 * daytime_factor : 3;
+    cluster.usage = 0.65 + 0.02 * 24 * std::max(0.0, day - 3);
+  });
+  CHECK(severity_of(evaluation) == (daytime_factor > 1 ? Severity::kCritical : Severity::kInfo));
+}
+
 // A leak would fill the disks in about a day. In the last seven hours, they gained 3% per hour.
 TEST_CASE("a page gives the earliest date that pages") {
   TestCluster cluster;
