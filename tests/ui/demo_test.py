@@ -147,7 +147,7 @@ def test_overview_accounts_for_the_used_disk_space(browser, demo):
         "Largest topics": "largest_topics",
     }.items():
         assert sizes(title) == close_to([share["topic_bytes"] for share in storage[key][:6]])
-    assert "Abandoned or stuck cursors" in browser.wait_text(".sizes li", "team-clicks")
+    assert "No consumer" in browser.wait_text(".sizes li", "team-clicks")
     browser.open(demo + fragment("bookies"))
     browser.wait_text("h2", "Used disk space")
     disks = storage["disks"]
