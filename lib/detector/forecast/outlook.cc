@@ -60,7 +60,7 @@ const Estimate* most_urgent_estimate(std::span<const Estimate> estimates) {
 }
 
 // Returns a projection with nearly the date of `estimate`, because that names the date's causes, or else `estimate`.
-const Estimate& prefer_projection(const Estimate& estimate, std::span<const Estimate> estimates) {
+Estimate prefer_projection(const Estimate& estimate, std::span<const Estimate> estimates) {
   constexpr double kSameDateTolerance = 0.05;
   for (const Assumption assumption : {Assumption::kYoungBacklogsGrow, Assumption::kTrafficRepeats}) {
     const auto projection = std::ranges::find(estimates, assumption, &Estimate::assumption);
@@ -156,7 +156,7 @@ void choose_date(DiskForecast& disk, const results::Growth& growth, TimeMs now) 
   const Estimate* urgent = most_urgent_estimate(disk.estimates);
   if (urgent == nullptr) return;
 
-  const Estimate& shown = prefer_projection(*urgent, disk.estimates);
+  const Estimate shown = prefer_projection(*urgent, disk.estimates);
   disk.full_ms = days_after(now, shown.days_left);
   disk.assumption = shown.assumption;
   disk.is_conditional = shown.assumption != Assumption::kTrafficRepeats;
