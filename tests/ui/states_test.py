@@ -288,7 +288,7 @@ def test_first_day_shows_the_fullest_disk_and_the_idle_subscriptions(browser, br
         assert [row.partition(" acme/")[0] for row in rows] == ["nightly suspect", "hourly idle"]
         assert re.search(r"≥ 3\dd.* 38.0 kB", rows[0])
         browser.wait_text(".empty", "Not enough history")
-        browser.wait_text(".sizes li", "No consumer 50%")
+        browser.wait_text(".sizes li", "No consumer 48%")  # 38 of 80 kB
         assert axe_violations() == []
         browser.emulate(width=390)
         assert browser.run("return document.documentElement.scrollWidth") <= 390
