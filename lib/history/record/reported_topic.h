@@ -145,6 +145,8 @@ struct ReportedTopic {
   bool has_ledger_finding = false;    // the last evaluation found a problem that only an inspection shows
   bool may_need_protection = false;   // a response suggests that cleanup must skip the topic
   bool must_read_consumers = false;   // the configuration names other metadata than when the consumers were read
+  // The last evaluation warned of a subscription. Its owner may answer with a property that only the stats show.
+  bool has_subscription_warning = false;
   FirstReadTracker first_reads;
 
   // Values derived from the latest broker stats, so that scheduling need not unpack them.

@@ -258,6 +258,7 @@ model::TopicView ScalableTopics::view(std::string_view name, const AssembleConte
   for (const SegmentView& part : parts) {
     if (!part.view) continue;
     view.untracked_subscriptions = std::max(view.untracked_subscriptions, part.view->untracked_subscriptions);
+    view.has_too_large_stats = view.has_too_large_stats || part.view->has_too_large_stats;
   }
   view.listed = static_cast<bool>(topic.layout);
   view.internal_info_at_ms = topic.layout ? topic.layout_ms : std::nullopt;

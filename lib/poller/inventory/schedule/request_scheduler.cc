@@ -68,17 +68,6 @@ std::size_t total_queue_length(const auto& queues) {
                                [](const auto& queue) { return queue.second.size(); });
 }
 
-// Alternates loaded and unloaded topics, keeping the order within each group, so that neither group has to wait until
-// the other is finished.
-std::vector<TopicRecord*> alternate_loaded_and_unloaded(const std::vector<TopicRecord*>& entries) {
-  std::vector<TopicRecord*> turns(2 * entries.size());
-  std::size_t loaded = 0;
-  std::size_t unloaded = 0;
-  for (auto* entry : entries) turns[entry->missing_since_ms ? 2 * unloaded++ + 1 : 2 * loaded++] = entry;
-  std::erase(turns, nullptr);
-  return turns;
-}
-
 }  // namespace
 
 using pulsar::Endpoint;
@@ -276,7 +265,8 @@ std::vector<TopicRecord*> RequestScheduler::queue_internal_info_requests() {
   std::ranges::stable_sort(due, {}, [](const auto* entry) {
     return std::pair(sort_key(entry->rare().info_schedule.requested_ms), -entry->backlog_bytes);
   });
-  std::vector<TopicRecord*> ordered = alternate_loaded_and_unloaded(due);
+  std::vector<TopicRecord*> ordered =
+      take_turns(due, [](const TopicRecord& entry) { return entry.missing_since_ms.has_value(); });
   std::ranges::stable_partition(
       ordered, [](const TopicRecord* entry) { return !entry->is_only_large() || entry->missing_since_ms.has_value(); });
   for (auto* entry : ordered) {

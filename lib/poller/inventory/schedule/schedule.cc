@@ -89,11 +89,28 @@ IntervalsByTopic::IntervalsByTopic(const Options& options)
       override_intervals_.emplace_back(entry.selector, RefreshIntervals(threshold, options.stuck_after));
   }
   std::ranges::sort(override_intervals_, {}, [](const auto& item) { return item.second.no_consumer; });
+  // A request is sent in the first poll after its interval.
+  default_intervals_.with_warning = options.topology_interval - options.interval;
+  for (auto& [selector, intervals] : override_intervals_) intervals.with_warning = default_intervals_.with_warning;
   // The daemon can wait for a young acknowledgment hole to close or grow. A scan has only one poll, and a replay cannot
   // choose its requests.
   if (!options.single_scan && !options.replay) return;
   default_intervals_.max_in_flight = Duration{0};
   for (auto& [selector, intervals] : override_intervals_) intervals.max_in_flight = Duration{0};
+}
+
+bool is_warning_due(const TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
+  return entry.has_subscription_warning && is_at_or_before(entry.schedule.requested_ms + intervals.with_warning, now);
+}
+
+std::vector<TopicRecord*> take_turns(std::span<TopicRecord* const> entries,
+                                     const std::function<bool(const TopicRecord&)>& is_second) {
+  std::vector<TopicRecord*> turns(2 * entries.size());
+  std::size_t first = 0;
+  std::size_t second = 0;
+  for (auto* entry : entries) turns[is_second(*entry) ? 2 * second++ + 1 : 2 * first++] = entry;
+  std::erase(turns, nullptr);
+  return turns;
 }
 
 void schedule_after_broker_stats(TopicRecord& entry, bool force, TimeMs now, const RefreshIntervals& intervals) {
@@ -114,12 +131,12 @@ void schedule_after_broker_stats(TopicRecord& entry, bool force, TimeMs now, con
   schedule.reason = reason;
   // Remember `force` until the topic's stats have been requested, even if the topic looks healthy in the meantime.
   schedule.forced = schedule.forced || force;
-  if (reason == InspectionReason::kNone && !schedule.forced) {
+  if (reason == InspectionReason::kNone && !schedule.forced && !entry.has_subscription_warning) {
     schedule.due_ms.reset();
     return;
   }
   const bool expired = is_at_or_before(schedule.requested_ms + schedule.interval, now);
-  const bool needs_inspection_now = schedule.forced || worse || expired;
+  const bool needs_inspection_now = schedule.forced || worse || expired || is_warning_due(entry, now, intervals);
   if (needs_inspection_now && !schedule.due_ms) schedule.due_ms = now;
 }
 

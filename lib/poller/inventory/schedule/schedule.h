@@ -2,6 +2,8 @@
 // Decides when to inspect a topic, that is, when to request its stats and internalStats. Inspections cost broker CPU,
 // so the interval for an unchanged backlog without consumers grows from 1 to 6 hours by default.
 
+#include <functional>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -31,6 +33,8 @@ struct RefreshIntervals {
   // The interval between internal-info requests for an unloaded topic. It can be long, because the topic changes only
   // while it is loaded, and broker stats show every loaded topic.
   Duration unloaded;
+  // The longest request interval for a topic with TopicRecord::has_subscription_warning.
+  Duration with_warning = max_for_idle_backlog;
 };
 
 // Selects a topic's RefreshIntervals. If detect.overrides lowers `abandoned_after` on the topic, the
@@ -51,6 +55,13 @@ class IntervalsByTopic {
   std::vector<std::pair<config::Selector, RefreshIntervals>>
       override_intervals_;  // for lowered thresholds, shortest first
 };
+
+// True if a subscription of the topic has a warning, and it is time to read its properties again.
+bool is_warning_due(const TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals);
+
+// Returns the topics for which `is_second` is false and true in turns, so that neither kind waits for the other.
+std::vector<TopicRecord*> take_turns(std::span<TopicRecord* const> entries,
+                                     const std::function<bool(const TopicRecord&)>& is_second);
 
 // Schedules the topic's stats and internalStats requests if `force` is set. For a topic that looks unhealthy, also
 // schedules them if its condition got worse or its refresh interval has elapsed.

@@ -1,6 +1,9 @@
 #include "poller/inventory/schedule/topic_sweep.h"
 
 #include <algorithm>
+#include <vector>
+
+#include "poller/inventory/schedule/schedule.h"
 
 namespace tidemark::inventory {
 
@@ -19,6 +22,16 @@ void TopicSweep::rebuild() {
   std::rotate(queue_.begin(), std::ranges::upper_bound(queue_, last_topic_, {}, &TopicRecord::name), queue_.end());
   const auto rotation = std::ranges::stable_partition(queue_, &FirstReadTracker::is_pending, &TopicRecord::first_reads);
   std::ranges::stable_partition(queue_.begin(), rotation.begin(), &TopicRecord::lacks_saved_size);
+  // One rotation through a large cluster takes too long for a topic with a warning.
+  const IntervalsByTopic intervals(state_.options);
+  const std::vector<TopicRecord*> in_order(rotation.begin(), rotation.end());
+  out_of_turn_.clear();
+  for (const TopicRecord* entry : in_order) {
+    const bool is_loaded = entry->load_hint == pulsar::LoadHint::kLoaded;
+    if (is_loaded && is_warning_due(*entry, state_.now, intervals.for_topic(*entry))) out_of_turn_.insert(entry);
+  }
+  const auto is_in_turn = [&](const TopicRecord& entry) { return !out_of_turn_.contains(&entry); };
+  std::ranges::copy(take_turns(in_order, is_in_turn), rotation.begin());
   // If there is no topic to read, refresh the topology, because no other request would show that the cluster still
   // responds.
   if (queue_.empty()) state_.topology.refresh_soon();
@@ -27,7 +40,7 @@ void TopicSweep::rebuild() {
 const TopicRecord& TopicSweep::next() {
   auto& entry = *queue_.front();
   queue_.pop_front();
-  if (!entry.first_reads.is_pending()) last_topic_ = entry.name;
+  if (!entry.first_reads.is_pending() && !out_of_turn_.contains(&entry)) last_topic_ = entry.name;
   entry.first_reads.on_dequeued(FirstReadTracker::kInfo);
   return entry;
 }

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <deque>
+#include <set>
 #include <string>
 
 #include "poller/inventory/cluster_state.h"
@@ -15,7 +16,7 @@ class TopicSweep {
   explicit TopicSweep(ClusterState& state) : state_(state) {}
 
   // Refills the queue for a new poll: first the topics that were never read, then the rest, resuming where the previous
-  // poll stopped. If broker stats are available, no sweep is needed and the queue is left empty.
+  // poll stopped. Topics that are due for a warning take every second place. If broker stats are available, no sweep is needed and the queue is left empty.
   void rebuild();
   // Removes the next topic. Requires a queue that is not empty.
   const TopicRecord& next();
@@ -28,6 +29,7 @@ class TopicSweep {
   ClusterState& state_;
   std::deque<TopicRecord*> queue_;
   std::string last_topic_;
+  std::set<const TopicRecord*> out_of_turn_;  // queued early for a warning; they do not advance the rotation
 };
 
 }  // namespace tidemark::inventory
