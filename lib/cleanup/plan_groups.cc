@@ -10,6 +10,7 @@
 
 #include "base/units.h"
 #include "cleanup/group_text.h"
+#include "detector/naming/naming.h"
 #include "detector/naming/origin.h"
 #include "model/name_glob.h"
 #include "model/results/groups.h"
@@ -125,7 +126,7 @@ PlannedGroup make_planned_group(const results::Group& found, std::vector<Planned
     group.overlap = overlap_text(overlap);
   }
   group.not_listed = found.unlisted_idle;
-  group.prevention = detector::prevention_advice_for(found.worst.origin);
+  group.prevention = detector::prevention_advice_for(found.worst);
   TimeMs seen_ms = 0;
   for (const auto& member : members) {
     if (!member.last_consumer || member.last_consumer->seen_ms < seen_ms) continue;

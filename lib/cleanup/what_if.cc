@@ -32,28 +32,6 @@ constexpr std::array<PreviewSection, 6> kPreviewSections{{
     {Expiry::kReplicated, "replicated", "Have no consumer, but never expire while they are replicated"},
 }};
 
-struct ExpirationPolicy {
-  TimeMs now;
-  Duration expire;
-  // True if this Pulsar version restarts a subscription's expiration time whenever the topic is loaded.
-  bool load_restarts_timer;
-
-  // Predicts whether the broker expires the subscription on one partition, and the earliest time at which it can.
-  // Follows PersistentTopic.checkInactiveSubscriptions().
-  std::pair<Expiry, OptionalTime> predict_expiry(const model::CursorVerdict& cursor, model::Loaded loaded) const {
-    if (cursor.connection == model::Connection::kConnected) {
-      const bool paused_too_long = !cursor.replicated && cursor.longest_pause_ms.value_or(0) > expire.count();
-      return {paused_too_long ? Expiry::kWouldHaveExpiredInPause : Expiry::kConnected, std::nullopt};
-    }
-    if (cursor.replicated) return {Expiry::kReplicated, std::nullopt};
-    const auto at =
-        cursor.expiration_start_ms ? std::max<TimeMs>(now, *cursor.expiration_start_ms + expire.count()) : now;
-    if (cursor.connection == model::Connection::kUnknown) return {Expiry::kUnknown, at};
-    if (loaded == model::Loaded::kNo) return {Expiry::kOnceLoaded, load_restarts_timer ? now + expire.count() : at};
-    return {at == now ? Expiry::kNow : Expiry::kLater, at};
-  }
-};
-
 bool is_marked_to_keep(const ExpiringSubscription& entry) {
   return entry.keep_reason || entry.protection != model::Protection::kNone;
 }
@@ -81,7 +59,7 @@ ExpiringSubscription make_preview_entry(const results::Subscription& subscriptio
 
 // Applies the policy to one partition of the topic that `entries` belong to.
 void preview_partition(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
-                       const ExpirationPolicy& policy, const results::Topic& partition,
+                       const detector::ExpirationPolicy& policy, const results::Topic& partition,
                        std::span<ExpiringSubscription> entries) {
   std::vector<std::string_view> names;
   std::vector<ExpiringSubscription*> freeing;
@@ -89,7 +67,7 @@ void preview_partition(const model::Snapshot& snapshot, const results::Evaluatio
     const auto* cursor = partition.find(entry.subscription);
     if (cursor == nullptr) continue;
     if (entry.protection == model::Protection::kNone) entry.protection = cursor->expiration_protection;
-    const auto [expiry, at] = policy.predict_expiry(*cursor, partition.loaded);
+    const auto [expiry, at] = policy.predict(*cursor, partition.loaded);
     if (expiry == Expiry::kConnected) continue;
     ++entry.affected_partitions;
     entry.expiry = std::min(entry.expiry, expiry);
@@ -180,11 +158,10 @@ ExpirationPreview what_if(const model::Snapshot& snapshot, const results::Evalua
     result.not_evaluated.push_back(fmt::format("{} of {} could not be evaluated, so more subscriptions may expire.",
                                                coverage.unknown, counted(coverage.listed, "topic")));
   }
-  const bool load_restarts_timer = model::load_restarts_expiration(snapshot.version);
   evaluation.subscriptions_by_topic({}, [&](std::span<const results::Subscription> subscriptions) {
     const std::optional<Duration> topic_expire = own_expiration_time(snapshot, subscriptions.front().topic);
     if (topic_expire == Duration{0}) return;
-    const ExpirationPolicy policy{evaluation.at_ms, topic_expire.value_or(expire), load_restarts_timer};
+    const detector::ExpirationPolicy policy(snapshot, topic_expire.value_or(expire));
     std::vector<ExpiringSubscription> entries;
     for (const auto& subscription : subscriptions) {
       if (subscription.kind == model::CursorKind::kSubscription)

@@ -10,22 +10,14 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "detector/cursor/expiration.h"
 #include "detector/storage/freed_storage.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
 
 namespace tidemark::cleanup {
 
-// What the policy does to a subscription, most urgent first. Brokers apply it to each partition separately.
-enum class Expiry {
-  kNow,                      // no consumer, and the expiration time may already have passed
-  kLater,                    // no consumer, but the expiration time has not passed yet
-  kOnceLoaded,               // no consumer, but it can expire only after a broker loads the topic
-  kUnknown,                  // it is not known whether a consumer is connected
-  kWouldHaveExpiredInPause,  // connected, but an earlier pause was longer than the expiration time
-  kReplicated,               // no consumer, but brokers never expire replicated subscriptions
-  kConnected,                // a consumer is connected; the preview omits it
-};
+using detector::Expiry;
 
 struct ExpiringSubscription {
   std::string topic;  // without "-partition-N"

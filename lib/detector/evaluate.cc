@@ -41,6 +41,10 @@ bool needs_inspection(const model::Finding& finding) {
   return !finding.is_state() && rule_with(finding.rule).reads_internal_stats;
 }
 
+bool is_subscription_warning(const model::Finding& finding) {
+  return finding.severity > model::Severity::kInfo && !finding.affected_cursor().empty();
+}
+
 // Evaluates the topics of one poll in name order, and adds them to the evaluation.
 class AllTopicsEvaluator {
  public:
@@ -91,6 +95,7 @@ class AllTopicsEvaluator {
     std::vector<model::Finding> findings = evaluator_.commit(unpacked);
     const bool has_findings = !findings.empty();
     record.has_ledger_finding = evaluator_.result().needed_by_rule || std::ranges::any_of(findings, needs_inspection);
+    record.has_subscription_warning = std::ranges::any_of(findings, is_subscription_warning);
     std::ranges::move(findings, std::back_inserter(out_.findings));
     const bool has_new_history = updater_.store(record);
 
@@ -144,7 +149,7 @@ bool is_reported_by(const model::Shard& shard, const model::Finding& finding) {
   return !finding.ns || shard.owns(*finding.ns);
 }
 
-void run_cluster_rules(std::span<const model::RuleId> only, const model::Snapshot& snapshot,
+void run_cluster_rules(std::span<const model::RuleId> only, const model::Snapshot& snapshot, const Patterns& patterns,
                        const Thresholds& thresholds, history::History& history, results::Evaluation& evaluation) {
   std::vector<const Rule*> selected;
   std::ranges::copy_if(all_rules(), std::back_inserter(selected),
@@ -156,7 +161,7 @@ void run_cluster_rules(std::span<const model::RuleId> only, const model::Snapsho
   for (const auto* rule : selected) {
     RuleOutput out{*rule, findings, evaluation};
     if (rule->check_cluster != nullptr)
-      rule->check_cluster({snapshot, evaluation, history, history.series(), thresholds}, out);
+      rule->check_cluster({snapshot, evaluation, history, history.series(), thresholds, patterns}, out);
   }
   std::erase_if(findings, [&](const model::Finding& finding) { return !is_reported_by(snapshot.shard, finding); });
   std::ranges::move(findings, std::back_inserter(evaluation.findings));
@@ -185,7 +190,7 @@ results::Evaluation evaluate(const model::Snapshot& snapshot, history::TopicSour
   evaluation.measured_disks = measure_disks(snapshot, history.series(), evaluation);
   break_down_disk_usage(snapshot, evaluation);
   add_forecast(snapshot, thresholds, history, evaluation);
-  run_cluster_rules(options.only_cluster_rules, snapshot, thresholds, history, evaluation);
+  run_cluster_rules(options.only_cluster_rules, snapshot, patterns, thresholds, history, evaluation);
   sort_by_severity(evaluation.findings);
   evaluation.storage.outside_topics = divide_outside_topics(evaluation);
   return evaluation;

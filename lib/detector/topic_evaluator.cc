@@ -262,10 +262,10 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
   const results::TopicProjection* projection = result_.projection ? &*result_.projection : nullptr;
   const TopicContext context{snapshot_, *topic_,    thresholds_,   cursors_, result_.cursors,
                              trim,      projection, topic_history, store_};
-  // Skip the topic rules for a scalable topic. They assume a single managed ledger, but a scalable topic has several.
-  for (const auto* rule : topic_->scalable ? std::span<const Rule* const>() : all_rules()) {
+  for (const auto* rule : all_rules()) {
+    if (rule->check_topic == nullptr || (topic_->scalable && !rule->checks_scalable_topics)) continue;
     RuleOutput output{*rule, findings_, out_};
-    if (rule->check_topic != nullptr) rule->check_topic(context, output);
+    rule->check_topic(context, output);
   }
   add_retained_findings(context, findings_, out_);
   size_ = size_to_remember(*topic_, result_.totals.topics).value_or(evaluated.last_size);
@@ -381,6 +381,7 @@ void TopicEvaluator::annotate(const history::Topic& topic_history, model::Findin
                    : annotations.owner;
   finding.owner = owner.value_or("");
   finding.details.add_if_known("owner", owner);
+  if (rule_with(finding.rule).ignores_silences) return;
   const auto protection = verdict != nullptr ? verdict->protection : model::Protection::kNone;
   if (descriptor_of(protection).mutes_finding) apply_protection(finding, protection);
   if (const auto silence =

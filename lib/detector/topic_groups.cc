@@ -21,8 +21,7 @@ bool is_leftover(const CursorContext& c) { return c.is_subscription() && !has_co
 OptionalTime creation_time(const CursorContext& c) {
   const OptionalTime stored_ms = c.cursor.created_ms.or_else(c.history.lifetime.metadata_created_ms);
   // A daemon reads the metadata of a new subscription up to an hour late.
-  const OptionalTime first_seen_ms = earlier_of(c.history.position.first_read_ms, c.cursor.connected_since_ms);
-  return stored_ms.or_else(first_seen_ms);
+  return stored_ms.or_else(c.first_seen_ms());
 }
 
 // Returns the time up to which the subscription is proven to have been in use, if that is after its creation.

@@ -103,26 +103,26 @@ CategoryDescriptor descriptor_of(Category category) {
     case Category::kBacklog:
       return {.label = "Backlog", .description = "backlog that is waiting to be consumed"};
     case Category::kKept:
-      return {.label = "Kept on purpose", .description = "held by subscriptions that are kept on purpose"};
+      return {.label = "Silenced or protected", .description = "held by silenced, protected or overridden subscriptions"};
     case Category::kRetention:
       return {.label = "Retention", .description = "kept by retention policies"};
     case Category::kFailedOffload:
       return {
           .label = "Not offloaded", .description = "data that should be in tiered storage", .needs_attention = true};
     case Category::kAcknowledged:
-      return {.label = "Acknowledged", .description = "acknowledged data that the brokers have not deleted yet"};
+      return {.label = "Acknowledged", .description = "acknowledged, and waits for the brokers to delete it"};
     case Category::kCompacted:
       return {.label = "Compacted topics", .description = "kept for topic compaction"};
     case Category::kDeleted:
       return {.label = "Deleted data", .description = "deleted data that the bookies have not compacted yet"};
     case Category::kNoTopic:
-      return {.label = "Unknown ledgers", .description = "in ledgers that no topic is known to have"};
+      return {.label = "Unreferenced", .description = "in ledgers that belong to no topic, or were just deleted"};
     case Category::kUnread:
-      return {.label = "Not read", .description = "in topics that could not be fully read"};
+      return {.label = "Unknown", .description = "in topics that could not be fully read"};
     case Category::kOther:
       break;
   }
-  return {.label = "Other", .description = "indexes, deleted data or other files"};
+  return {.label = "Remainder", .description = "indexes, deleted data or other files"};
 }
 
 }  // namespace tidemark::model

@@ -134,8 +134,6 @@ struct CursorVerdict {
   // detect.abandoned_after. Always true for an abandoned or unused cursor. A cursor in the state
   // `unknown` keeps the last known value. For a partitioned subscription, it must be true on every partition.
   bool consumer_gone = false;
-  // True if the setting detect.overrides lets this subscription stay inactive for longer than detect.abandoned_after.
-  bool has_longer_threshold = false;
   std::optional<int> consumers;
   std::optional<SubscriptionLoad> load;  // empty if the topic is unloaded, or no statistics list the cursor
   std::shared_ptr<const ConsumerIdentity> last_consumer;  // null if no consumer was seen
@@ -154,6 +152,10 @@ struct CursorVerdict {
   OptionalTime reconnect_wait_end_ms;
   OptionalTime state_since_ms;  // when the cursor entered its current state
   OptionalTime created_ms;
+  // Set instead of `created_ms` if the subscription is newer than the last read of its topic's metadata.
+  OptionalTime first_seen_ms;
+  // The threshold that detect.overrides gives the subscription. Set only if it is longer than detect.abandoned_after.
+  OptionalInt64 allowed_pause_ms;
   // The broker's timer for subscription expiration started at or after this time. Empty while a consumer is connected.
   OptionalTime expiration_start_ms;
   OptionalInt64 backlog_age_ms;  // a lower bound on the age of the oldest unacknowledged message
@@ -240,6 +242,11 @@ inline bool has_generated_names(std::string_view group) {
   return false;
 }
 
+// Returns when the subscription was created, to within a poll or two.
+inline OptionalTime approximate_creation_ms(const CursorVerdict& verdict) {
+  return verdict.created_ms.or_else(verdict.first_seen_ms);
+}
+
 // True for an unused subscription whose name a person chose. Its removal frees nothing, and its consumer may only be
 // scaled to zero.
 inline bool may_be_scaled_to_zero(const CursorVerdict& verdict) {
@@ -258,7 +265,7 @@ inline bool is_plan_candidate(const CursorVerdict& verdict) {
 // True if detect.overrides gives the subscription a longer inactivity threshold, and the subscription is not known to
 // have exceeded that threshold.
 inline bool is_in_allowed_pause(const CursorVerdict& verdict) {
-  return verdict.has_longer_threshold && !is_abandoned_unused_or_suspect(last_known_state(verdict));
+  return verdict.allowed_pause_ms && !is_abandoned_unused_or_suspect(last_known_state(verdict));
 }
 
 // True if the totals of reclaimable bytes count the subscription. They do not wait for a consumer to reconnect, so that
@@ -346,7 +353,8 @@ struct Finding {
   std::string summary;  // one line of text for the operator
   // Supporting values to show to the operator. For program logic, prefer the typed members below.
   Details details;
-  std::string group = {};  // the name pattern, if the finding is about a group of subscriptions
+  std::string_view remedy = {};  // a literal that replaces the rule's remedy; may be empty
+  std::string group = {};        // the name pattern, if the finding is about a group of subscriptions
   FindingCause cause = FindingCause::kNone;
   std::optional<Cause> stored_as = {};  // set if `bytes` is used disk space that has a remedy
   std::string owner = {};               // empty if unknown

@@ -68,6 +68,8 @@ struct CursorContext {
   std::optional<bool> pins_now() const { return pins_fresh ? pins : std::nullopt; }
   // Returns an upper bound on the publish time of the oldest unacknowledged message.
   OptionalTime backlog_since_ms() const { return oldest ? OptionalTime(oldest->published_ms) : std::nullopt; }
+  // Returns the first time at which a poll shows that the cursor existed.
+  OptionalTime first_seen_ms() const { return earlier_of(history.position.first_read_ms, cursor.connected_since_ms); }
   // True if `since` is no later than the first poll that read the cursor's position.
   bool was_first_read_at_or_after(OptionalTime since) const {
     return is_at_or_before(since, history.position.first_read_ms);

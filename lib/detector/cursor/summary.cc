@@ -58,7 +58,8 @@ std::string no_advance_text(const model::CursorVerdict& verdict) {
 }
 
 std::string describe_unknown_state(const model::CursorVerdict& verdict) {
-  if (!is_unverified(verdict)) return "Last known state; no current broker data is available to confirm it.";
+  if (!is_unverified(verdict) && !verdict.last_state) return "The cursor could not be read, so its state is unknown.";
+  if (!is_unverified(verdict)) return "The cursor could not be read recently, so this is its last known state.";
   return fmt::format(
       "Unverified: the topic's broker could not be read. The stored position leaves {} in closed ledgers, but "
       "consumers may have advanced since.",

@@ -302,10 +302,18 @@ void fill_consumers(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.consumer_gone = is_abandoned_or_unused(verdict.state) || states::is_consumer_gone(c);
   if (verdict.consumer_gone && !is_abandoned_or_unused(verdict.state))
     verdict.reconnect_wait_end_ms = states::reconnect_wait_end(c);
-  verdict.has_longer_threshold = c.abandoned_after > c.thresholds.abandoned_after;
+  if (c.abandoned_after > c.thresholds.abandoned_after) verdict.allowed_pause_ms = c.abandoned_after.count();
   // Internal cursors, such as the compactor's, have no consumer count.
   const bool has_count = c.cursor.consumers || c.is_subscription();
   verdict.stale = has_count ? !c.consumers_fresh : !c.topic_fresh;
+}
+
+void fill_creation_time(const CursorContext& c, model::CursorVerdict& verdict) {
+  // After a restart, the saved creation time applies until the topic's metadata is read.
+  const bool awaits_metadata = !c.topic.internal_info_at_ms && !c.cursor.created_ms;
+  verdict.created_ms = awaits_metadata ? c.history.lifetime.metadata_created_ms : c.cursor.created_ms;
+  if (!verdict.created_ms && is_after(c.first_seen_ms(), c.topic.internal_info_at_ms))
+    verdict.first_seen_ms = c.first_seen_ms();
 }
 
 void fill_sizes(const CursorContext& c, model::CursorVerdict& verdict) {
@@ -343,9 +351,7 @@ void fill_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.state = rule.state;
   verdict.severity = model::descriptor_of(rule.state).severity;
   verdict.restored_from_prometheus = c.history.lifetime.restored_from_prometheus;
-  // After a restart, the saved creation time applies until the topic's metadata is read.
-  const bool awaits_metadata = !c.topic.internal_info_at_ms && !c.cursor.created_ms;
-  verdict.created_ms = awaits_metadata ? c.history.lifetime.metadata_created_ms : c.cursor.created_ms;
+  fill_creation_time(c, verdict);
   verdict.last_confirmed = c.topic.last_confirmed;
   verdict.has_delayed_messages = c.delayed_entries() != 0;
   verdict.replicated = c.cursor.replicated;

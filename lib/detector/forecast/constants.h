@@ -42,8 +42,8 @@ inline constexpr double kSafeUsage = 0.5;
 inline constexpr double kMaxUnknownShare = 0.1;
 // Once a disk has a warning, data outside the topics needs a caveat only above this share, because it rarely grows.
 inline constexpr double kMaxOtherShare = 1.0 / 3;
-// Data of unknown growth also needs a caveat if it fills a disk by growing this many times its size. Data that is two
-// days old does so within kPageDays.
+// Data of unknown growth may be only two days old. It then adds this multiple of its size within kPageDays, and needs a
+// caveat if that would fill a disk.
 inline constexpr double kMaxUnknownGrowth = kPageDays / 2;
 
 // The disk's trend

@@ -5,7 +5,7 @@
 
 namespace tidemark::detector {
 
-// Returns how many times less time an estimate with this assumption must leave, to be as urgent as the likely one.
+// Returns the factor by which an estimate's days left are stretched. A doubtful assumption thus alerts later.
 double doubt_about(results::Assumption assumption);
 inline double weighted_days_left(const results::Estimate& estimate) {
   return estimate.days_left * doubt_about(estimate.assumption);

@@ -65,24 +65,23 @@ std::string opening_clause(const results::Evaluation& evaluation, Assumption ass
 // Returns the disk's caveat after a space, or an empty string.
 std::string caveat_text(const results::Evaluation& evaluation, const results::DiskForecast& disk) {
   const auto until = [&](OptionalTime at) { return Duration{at.value_or(0) - evaluation.at_ms}; };
-  const std::string_view effect = disk.full_ms ? "so a disk may fill sooner" : "so a disk may still fill";
+  const std::string_view effect = disk.full_ms ? ", so a disk may fill sooner" : "";
   const double percent = std::ceil(kPercent * evaluation.growth.omitted_share);
   switch (disk.caveat) {
     case Caveat::kOldReading:
       return fmt::format(" The usage was last read {} ago.", format_duration(disk.usage_age));
     case Caveat::kHeldAlert:
-      return fmt::format(" An earlier {} is held for up to another {}.",
-                         disk.severity == model::Severity::kCritical ? "page" : "warning",
+      return fmt::format(" The alert stays active for up to {} more, in case the growth returns.",
                          format_duration(until(disk.held_until_ms)));
     case Caveat::kEarlierDate:
       return fmt::format(" {}, it fills {}.", opening_clause(evaluation, disk.estimates.front().assumption),
                          time_left_text(Duration{days_after(0, disk.estimates.front().days_left)}));
     case Caveat::kUnmonitoredTopics:
-      return fmt::format(" Without more disk history, this counts only some of the cluster's topics, {}.", effect);
+      return fmt::format(" Without more disk history, this counts only some of the cluster's topics{}.", effect);
     case Caveat::kUnknownGrowth:
-      return fmt::format(" The growth rate is unknown for {:.0f}% of the stored data, {}.", percent, effect);
+      return fmt::format(" The growth rate is unknown for {:.0f}% of the stored data{}.", percent, effect);
     case Caveat::kShortHistory:
-      return fmt::format(" Less than a week of traffic is known for {:.0f}% of the stored data, {}.", percent, effect);
+      return fmt::format(" Less than a week of traffic is known for {:.0f}% of the stored data{}.", percent, effect);
     case Caveat::kAssumedSize:
       return " The disk size is unknown, so this assumes that the disk holds only topic data.";
     case Caveat::kNearLimitSoon:
@@ -124,7 +123,7 @@ std::string unknown_growth_text(const model::Snapshot& snapshot, const results::
 std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                               const results::DiskForecast& disk) {
   if (!disk.is_known()) return unknown_growth_text(snapshot, evaluation, disk);
-  if (evaluation.growth.is_incomplete()) return "There is no forecast.";
+  if (evaluation.growth.is_incomplete()) return "It is unknown when it will be full.";
   if (!disk.estimates.empty() || disk.near_limit_ms || disk.large_swing) return "There is no fill date.";
   const double horizon_days = in_days(kForecastHorizon);
   if (disk.trend_per_day)

@@ -21,6 +21,12 @@ Part match_generated_part(const NameScanner& scanner, bool after_part) {
   return {};
 }
 
+// A StatefulSet appends a dash and the number of the replica.
+bool is_ordinal(const NameScanner& scanner, const Part& part) {
+  const bool is_number = part.length == scanner.token().size() && all_chars_match<is_digit>(scanner.token());
+  return is_number && part.kind == PartKind::kInstance && scanner.before() == '-' && scanner.ends_name(part.length);
+}
+
 bool has_allocated_id(std::string_view name) {
   for (std::size_t at = 0; at < name.size();) {
     const NameScanner scanner(name, at);
@@ -57,6 +63,8 @@ Generated find_generated(std::string_view name) {
     if (extends_star) found.group.resize(star_end - 1);
     found.group.append(name.substr(at, part.prefix_length)).append("*");
     star_end = found.group.size();
+    found.has_only_ordinal = !found.any && is_ordinal(scanner, part);
+    found.has_unique_part = found.has_unique_part || part.is_unique || part.kind == PartKind::kDate;
     at += part.length;
     found.any = true;
     found.run_id = found.run_id || part.kind != PartKind::kInstance;

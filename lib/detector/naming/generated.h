@@ -15,6 +15,8 @@ struct Generated {
   bool run_id = false;
   // True if the name contains a date, a time or a Kubernetes CronJob timestamp.
   bool dated = false;
+  bool has_unique_part = false;   // see Part::is_unique
+  bool has_only_ordinal = false;  // the only generated part is a small number at the end, as in "inventory-3"
 };
 
 // Finds the machine-generated parts of a subscription name. Runs in time linear in the length of `name`.

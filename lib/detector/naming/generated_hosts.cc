@@ -77,7 +77,7 @@ Part match_uuid(const NameScanner& scanner) {
   if (leading_hex_digits(text) != kFirstFieldLength) return {};
   static const Syntax uuid("[[:xdigit:]]{8}((-[[:xdigit:]]{4}){3}-|(_[[:xdigit:]]{4}){3}_)[[:xdigit:]]{12}");
   const auto length = uuid.prefix_length(text);
-  return length > 0 ? Part{word_length + length, PartKind::kRunId, word_length} : Part{};
+  return length > 0 ? Part{word_length + length, PartKind::kRunId, word_length, /*is_unique=*/true} : Part{};
 }
 
 Part match_network_address(const NameScanner& scanner) {

@@ -21,6 +21,7 @@ struct Part {
   std::size_t length = 0;
   PartKind kind = PartKind::kInstance;
   std::size_t prefix_length = 0;  // length of a fixed prefix to keep, such as "worker" in worker12
+  bool is_unique = false;         // it is random or a time, so that no later instance or run has it
 };
 
 // Matches a date with an optional time, such as 2024-01-15T10:30.

@@ -84,11 +84,11 @@ Part match_pod_suffix(const NameScanner& scanner, bool after_part) {
     const bool number = token.size() >= 9 && all_chars_match<is_digit>(token);
     const bool unambiguous =
         token.size() >= 8 || (count_matching_chars<is_digit>(token) > 0 && count_matching_chars<is_digit>(suffix) > 0);
-    if ((hash || number) && unambiguous) return {token.size() + 6, PartKind::kInstance, 0};
+    if ((hash || number) && unambiguous) return {token.size() + 6, PartKind::kInstance, 0, /*is_unique=*/true};
   }
   if (scanner.before() != '-' || !scanner.ends_name(token.size())) return {};
   // The pods of a CronJob or an indexed Job end in a number and a five-character suffix.
-  if (after_part && could_be_pod_suffix(token)) return {token.size(), PartKind::kRunId, 0};
+  if (after_part && could_be_pod_suffix(token)) return {token.size(), PartKind::kRunId, 0, /*is_unique=*/true};
   return {};
 }
 
@@ -120,7 +120,8 @@ Part match_generated_number(const NameScanner& scanner) {
   // A long number may be a Unix timestamp with fractional seconds.
   if (length >= 9) {
     const bool fraction = scanner.after(length) == '.' && all_chars_match<is_digit>(scanner.token_after(length));
-    return {length + (fraction ? 1 + scanner.token_after(length).size() : 0), PartKind::kRunId, 0};
+    const std::size_t fraction_length = fraction ? 1 + scanner.token_after(length).size() : 0;
+    return {length + fraction_length, PartKind::kRunId, 0, /*is_unique=*/true};
   }
   const auto before = scanner.token_before();
   if (is_version(scanner, digits) || is_year(digits) || is_one_of(before, kNumberedWords)) return {};
@@ -140,7 +141,8 @@ Part match_hex_number(const NameScanner& scanner) {
   const auto digits = count_matching_chars<is_digit>(token);
   // Eight or more hex digits are a hash. Seven count as a short commit ID if letters and digits alternate.
   const bool hex = all_chars_match<is_hex>(token) && digits >= 2 && digits < length;
-  if (hex && (length >= 8 || (length == 7 && letter_digit_changes(token) >= 2))) return {length, PartKind::kRunId, 0};
+  if (hex && (length >= 8 || (length == 7 && letter_digit_changes(token) >= 2)))
+    return {length, PartKind::kRunId, 0, /*is_unique=*/true};
   return {};
 }
 

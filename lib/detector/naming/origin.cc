@@ -149,19 +149,4 @@ bool OriginPatterns::configures_group_of(std::string_view cursor) const {
   return configured != nullptr && (!configured->group.empty() || configured->origin == Origin::kNamed);
 }
 
-std::string_view prevention_advice_for(Origin origin) {
-  switch (origin) {
-    case Origin::kPerInstance:
-    case Origin::kReaderLike:
-      return "Give the client a fixed name, so that all instances use one shared subscription name. If each instance "
-             "needs every message, use a non-durable subscription or a reader.";
-    case Origin::kBatchJob:
-      return "Use the same subscription name for every run of a job, or unsubscribe when a run ends.";
-    case Origin::kTestOrDev:
-      return "For tests and debugging, use a non-durable subscription or a reader.";
-    default:
-      return "Unsubscribe when an application is retired or stops reading a topic.";
-  }
-}
-
 }  // namespace tidemark::detector

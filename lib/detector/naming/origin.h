@@ -42,7 +42,4 @@ class OriginPatterns {
   std::vector<std::pair<Pattern, OriginPattern>> patterns_;
 };
 
-// Returns advice on preventing new abandoned subscriptions. `origin` is the kind of client, guessed from the name.
-std::string_view prevention_advice_for(model::Origin origin);
-
 }  // namespace tidemark::detector

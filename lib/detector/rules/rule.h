@@ -65,13 +65,14 @@ struct ClusterContext {
   const history::History& history;
   const history::TimeSeriesStore& store;
   const Thresholds& thresholds;
+  const Patterns& patterns;
 };
 
 struct RuleOutput;
 
 // The Rule::remedy of a rule whose findings are all about disk usage. advice::describe_remedy() has their remedies.
 inline constexpr std::string_view kRemedyByCause =
-    "Each finding has its own, which depends on its cause and the bookies' state.";
+    "Each finding has its own, which depends on its cause.";
 
 // A detection rule: its metadata and callbacks. At least one of `check_topic` and `check_cluster` must be set.
 struct Rule {
@@ -82,6 +83,10 @@ struct Rule {
   // True if check_topic reads the topic's internalStats. The rule's findings about the topic then stay active while
   // the topic's cursors cannot be read; see retained_findings.h.
   bool reads_internal_stats = false;
+  // True if check_topic also suits a scalable topic, which has several managed ledgers and reports no positions.
+  bool checks_scalable_topics = false;
+  // True if a silence or a protection does not mute the rule's findings, because they warn of what it should prevent.
+  bool ignores_silences = false;
   std::string_view description;  // one sentence that says what the rule detects
   std::string_view needs;        // how long Tidemark must watch before the rule can report
   std::string_view remedy;       // what the operator should do

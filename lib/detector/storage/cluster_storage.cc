@@ -121,8 +121,8 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, results::Evaluation& 
   const bool shows_remainder = snapshot.covers_all_topics() && measured.capacity_bytes > 0;
   if (shows_remainder && bookies_without_deleted_size > 0) {
     notes.emplace_back(
-        fmt::format("Deleted data on {} of {} counts as other data, because no garbage collection has measured it yet.",
-                    bookies_without_deleted_size, counted(snapshot.bookies.size(), "bookie")),
+        fmt::format("The remainder may include deleted data, because {} not measured it yet.",
+                    counted(bookies_without_deleted_size, "bookie has", "bookies have")),
         StorageNote::kRemainder);
   }
   const auto unexplained = disks.used_bytes - topic_bytes - disks.deleted_bytes.value_or(0);
@@ -135,7 +135,7 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, results::Evaluation& 
     const double percent = 100 * static_cast<double>(possible_headers) / static_cast<double>(disks.used_bytes);
     notes.emplace_back(
         fmt::format(
-            "Up to {:.0f}% of the used space may be entry headers of uninspected topics, and counts as other data.",
+            "Up to {:.0f}% of the used space may be entry headers of uninspected topics, which count as remainder.",
             percent),
         StorageNote::kRemainder);
   }
@@ -164,7 +164,7 @@ void break_down_disk_usage(const model::Snapshot& snapshot, results::Evaluation&
   auto reason = why_not_comparable(snapshot, evaluation);
   const auto unsized = std::ranges::find_if(snapshot.bookies, [](const auto& one) { return one.capacity_bytes <= 0; });
   if (!reason && unsized != snapshot.bookies.end()) {
-    reason = fmt::format("bookie {} reports no disk size; that needs httpServerEnabled=true", unsized->name);
+    reason = fmt::format("bookie {} needs httpServerEnabled=true to report its disk size", unsized->name);
     if (snapshot.covers_all_topics()) storage.disks_of_unknown_size = disk_use(snapshot, evaluation);
   }
   if (!snapshot.covers_all_topics()) {
@@ -172,7 +172,7 @@ void break_down_disk_usage(const model::Snapshot& snapshot, results::Evaluation&
     reason = "these results cover only part of the cluster's topics";
   }
   if (reason) {
-    storage.notes.emplace_back(fmt::format("Used disk space is not broken down: {}.", *reason), StorageNote::kNoDisks);
+    storage.notes.emplace_back(fmt::format("The shares cover only the topics, not the whole disks: {}.", *reason), StorageNote::kNoDisks);
   } else {
     storage.disks = disk_use(snapshot, evaluation);
   }

@@ -11,10 +11,36 @@
 namespace tidemark::results {
 namespace {
 
+// A silence or a protection makes another state of the same name.
+bool have_same_state(const Subscription& a, const Subscription& b) {
+  return last_known_state(a) == last_known_state(b) && is_muted(a) == is_muted(b);
+}
+
+void forget_ages(Group& group) {
+  group.min_age = group.max_age = std::nullopt;
+  group.backlog_age_ms = std::nullopt;
+  group.bounded = group.estimated = false;
+}
+
+void add_ages(Group& group, const Subscription& member, TimeMs now) {
+  group.backlog_age_ms = std::max(group.backlog_age_ms, member.backlog_age_ms.get());
+  group.bounded = group.bounded || member.age.evidence_kind == model::EvidenceKind::kBounded;
+  group.estimated = group.estimated || member.age.confirmed_since_ms;
+  if (const auto age = age_to_display(member, now)) {
+    group.min_age = std::min(group.min_age.value_or(*age), *age);
+    group.max_age = std::max(group.max_age.value_or(*age), *age);
+  }
+}
+
 void add_member(Group& group, const Subscription& member, bool is_listed, TimeMs now) {
   const bool is_first = group.members.total() == 0;
   if (!is_first && member.owner != group.worst.owner) group.has_one_owner = false;
-  if (is_first || std::is_gt(compare_urgency(member, group.worst))) group.worst = member;
+  if (is_first || std::is_gt(compare_urgency(member, group.worst))) {
+    if (!have_same_state(member, group.worst)) forget_ages(group);
+    group.worst = member;
+  }
+  if (have_same_state(member, group.worst)) add_ages(group, member, now);
+  group.newest_created_ms = later_of(group.newest_created_ms, approximate_creation_ms(member));
   ++group.members[last_known_state(member)];
   if (is_listed) {
     ++group.listed;
@@ -26,13 +52,6 @@ void add_member(Group& group, const Subscription& member, bool is_listed, TimeMs
   group.protected_members += member.protection != model::Protection::kNone ? 1U : 0U;
   group.severity = std::max(group.severity, member.severity);
   group.backlog_entries = plus(group.backlog_entries, member.backlog_entries);
-  group.backlog_age_ms = std::max(group.backlog_age_ms, member.backlog_age_ms.get());
-  group.bounded = group.bounded || member.age.evidence_kind == model::EvidenceKind::kBounded;
-  group.estimated = group.estimated || member.age.confirmed_since_ms;
-  if (const auto age = age_to_display(member, now)) {
-    group.min_age = std::min(group.min_age.value_or(*age), *age);
-    group.max_age = std::max(group.max_age.value_or(*age), *age);
-  }
 }
 
 // Subscriptions of one topic, by name.

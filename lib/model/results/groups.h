@@ -43,13 +43,15 @@ struct Group {
   bool has_one_owner = true;  // all members have the owner of `worst`, or none has an owner
   model::Severity severity = model::Severity::kInfo;
 
+  // These four fields and `backlog_age_ms` describe the members that are in the state of `worst`.
   std::optional<Duration> min_age;
   std::optional<Duration> max_age;
   bool bounded = false;    // at least one member may be older than its reported age
   bool estimated = false;  // the age of at least one member is an unconfirmed estimate
 
   std::optional<std::int64_t> backlog_entries;
-  std::optional<std::int64_t> backlog_age_ms;  // the age of the oldest backlog of any member
+  std::optional<std::int64_t> backlog_age_ms;  // the age of the oldest backlog
+  OptionalTime newest_created_ms;              // of any member
   // The storage that the members pin. Data that several members pin is counted once.
   PinnedTotals pinned;
   std::optional<std::int64_t> growth_bytes_per_day;  // backlog growth, summed over the topics where it is known

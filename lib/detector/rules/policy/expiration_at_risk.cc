@@ -9,12 +9,6 @@
 namespace tidemark::detector::rules::expiration_at_risk {
 namespace {
 
-// Brokers expire subscriptions only on loaded topics, and never expire replicated subscriptions.
-bool can_expire(const TopicContext& c, const CursorContext& context) {
-  return c.topic.loaded == model::Loaded::kYes && context.cursor.kind == model::CursorKind::kSubscription &&
-         !context.cursor.replicated;
-}
-
 ConsumerAbsence measure_consumer_absence(const CursorContext& context) {
   ConsumerAbsence absence;
   if (context.inactivity.since_ms) absence.present = Duration{context.now - *context.inactivity.since_ms};
@@ -22,25 +16,51 @@ ConsumerAbsence measure_consumer_absence(const CursorContext& context) {
   return absence;
 }
 
+bool is_job_at_risk(const CursorContext& context, Duration expire) {
+  const bool has_waiting_messages = context.is_known_to_have_no_consumer() && context.has_backlog() == true;
+  return has_waiting_messages && may_expire_before_return(measure_consumer_absence(context), expire);
+}
+
+void describe_kept_subscription(KeptBecause reason, model::Finding& finding) {
+  finding.summary = fmt::format("The subscription is {}, but Pulsar's expiration ignores that.", name_of(reason));
+  finding.details.emplace_back("kept_because", name_of(reason));
+  if (reason == KeptBecause::kOverridden) return;
+  finding.remedy = "Turn off the subscription expiration, or raise its time above the longest pause that you expect.";
+}
+
+void describe_job(Duration longest_pause, model::Finding& finding) {
+  const Duration latest = max_expected_absence(longest_pause);
+  finding.summary = fmt::format("Its consumer has paused for {}, and may return as late as {}.",
+                                format_duration(longest_pause), format_duration(latest));
+  finding.details.emplace_back("longest_pause_seconds", longest_pause.count() / 1000);
+  finding.details.emplace_back("latest_return_seconds", latest.count() / 1000);
+}
+
 void check(const TopicContext& c, RuleOutput& out) {
-  const auto expiration = model::effective_expiration_minutes(c.snapshot, c.topic);
-  if (expiration.value.value_or(0) <= 0) return;
-  const std::chrono::minutes limit{*expiration.value};
-  for (const auto& context : c.cursors) {
-    if (!can_expire(c, context) || !context.is_known_to_have_no_consumer() || context.has_backlog() != true) continue;
-    const auto absence = measure_consumer_absence(context);
-    if (!may_expire_before_return(absence, limit)) continue;
-    auto& finding = out.add_cursor(c.topic, context.cursor);
+  const std::optional<ExpirationPolicy> policy = expiration_in_force(c.snapshot, c.topic.name);
+  if (!policy) return;
+  for (std::size_t i = 0; i < c.cursors.size(); ++i) {
+    const CursorContext& context = c.cursors[i];
+    if (!context.is_subscription()) continue;
+    const PredictedExpiry predicted = policy->predict(c.verdicts[i], c.topic.loaded);
+    // An earlier finding is retained while the consumers are unknown.
+    if (predicted.expiry == Expiry::kUnknown || predicted.expiry >= Expiry::kReplicated) continue;
+    const KeptBecause reason = why_kept_beyond(c.verdicts[i], policy->expire);
+    if (reason == KeptBecause::kNotKept && !is_job_at_risk(context, policy->expire)) continue;
+
+    model::Finding& finding = out.add_cursor(c.topic, context.cursor);
     finding.since_ms = context.inactivity.since_ms;
-    const auto latest = max_expected_absence(*absence.longest);
-    finding.summary =
-        fmt::format("The consumer's longest pause was {} ({} with a 50% margin). The subscription expires after {}.",
-                    format_duration(*absence.longest), format_duration(latest), format_duration(limit));
-    finding.details = {{"longest_pause_seconds", absence.longest->count() / 1000},
-                       {"latest_return_seconds", latest.count() / 1000},
-                       {"expiration_minutes", *expiration.value},
-                       {"expiration_source", std::string(model::name_of(expiration.source))},
-                       {"expires_ms", *context.inactivity.since_ms + Duration{limit}.count()}};
+    if (reason == KeptBecause::kNotKept) {
+      describe_job(*context.history.pauses.longest(), finding);
+    } else {
+      describe_kept_subscription(reason, finding);
+    }
+    finding.summary +=
+        fmt::format(" The expiration time is {}. {}", format_duration(policy->expire), expiry_sentence(predicted, "it"));
+    const auto setting = model::effective_expiration_minutes(c.snapshot, c.topic);
+    finding.details.emplace_back("expiration_minutes", *setting.value);
+    finding.details.emplace_back("expiration_source", std::string(model::name_of(setting.source)));
+    finding.details.add_if_known("expires_ms", predicted.at_ms);
   }
 }
 
@@ -51,8 +71,12 @@ extern constexpr Rule kRule{
     .level = model::Level::kSubscription,
     .severity = model::Severity::kWarning,
     .reads_internal_stats = true,
-    .description = "A periodically used subscription may expire, with its backlog, before its consumer returns.",
-    .needs = "Two observed pauses of the consumer.",
+    .checks_scalable_topics = true,
+    .ignores_silences = true,
+    .description =
+        "Pulsar's subscription expiration can delete a silenced, protected or overridden subscription, or that of a "
+        "periodic job, with its backlog.",
+    .needs = "One poll, or two observed pauses of a periodic job.",
     .remedy = "Raise the subscription expiration time above 1.5 times the consumer's longest pause.",
     .check_topic = check,
 };

@@ -174,7 +174,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .description = "Inactive subscriptions still exist after their expiration time.",
     .needs = "One poll if timestamps prove the inactivity, otherwise the expiration time.",
-    .remedy = "Delete the subscriptions explicitly. The evidence field `cause` says why the broker does not.",
+    .remedy = "Remove the subscriptions explicitly. The evidence field `cause` says why the broker does not.",
     .update_cursor = update_cursor,
     .needs_topic =
         [](const TopicContext& c) { return !find_unexpired_subscriptions(c.snapshot, c.topic, c.verdicts).empty(); },

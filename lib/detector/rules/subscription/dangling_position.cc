@@ -36,7 +36,7 @@ extern constexpr Rule kRule{
     .reads_internal_stats = true,
     .description = "A cursor moved back to before the oldest remaining ledger and pins the whole topic.",
     .needs = "Two inspections of the topic.",
-    .remedy = "Reset the cursor to a valid position, or delete the subscription if it is not needed.",
+    .remedy = "Reset the cursor to a valid position, or remove the subscription if it is not needed.",
     .check_topic = check,
 };
 

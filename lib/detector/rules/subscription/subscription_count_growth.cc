@@ -16,6 +16,7 @@
 #include "base/units.h"
 #include "detector/cursor/expiration.h"
 #include "detector/cursor/job_schedule.h"
+#include "detector/naming/connected_members.h"
 #include "detector/naming/succession.h"
 #include "detector/rules/rule.h"
 #include "model/policies.h"
@@ -51,17 +52,17 @@ std::map<std::string, LeftoversByNamePattern> leftovers_by_namespace(const Clust
   std::map<std::string, LeftoversByNamePattern> namespaces;
   const results::Filter filter{.states = model::StateSet::where(model::is_consumerless)};
   c.evaluation.for_each_subscription(filter, [&](const results::Subscription& one) {
-    if (results::group_of(one).empty() || one.connection == model::Connection::kConnected || is_muted(one) ||
-        !one.created_ms)
-      return;
-    const auto used_ms = *later_of(one.inactivity.used_ms, *one.created_ms);
+    const bool is_leftover = !results::group_of(one).empty() && one.connection != model::Connection::kConnected;
+    const OptionalTime created_ms = approximate_creation_ms(one);
+    if (!is_leftover || is_muted(one) || !created_ms) return;
+    const auto used_ms = *later_of(one.inactivity.used_ms, created_ms);
     if (is_expected_to_return(one, Duration{c.snapshot.at_ms - used_ms})) return;
     const TimeMs inactive_ms = elapsed_ms(one.inactivity.since_ms, c.snapshot.at_ms).value_or(0);
     const Duration stopped_for{std::max(inactive_ms, one.backlog_age_ms.value_or(0))};
     // A backlog can be older than its subscription.
     const Duration min_unused_for = std::min(stopped_for, Duration{c.snapshot.at_ms - used_ms});
     namespaces[std::string(model::namespace_of(one.topic))][one.group].push_back(
-        {*one.created_ms, used_ms, min_unused_for, results::topic_of(one), std::string(one.cursor),
+        {*created_ms, used_ms, min_unused_for, results::topic_of(one), std::string(one.cursor),
          one.owner.value_or("")});
   });
   return namespaces;
@@ -151,10 +152,17 @@ std::string common_owner(const LeftoverSubscriptions& members) {
   return owners.size() == 1 ? std::string(*owners.begin()) : "";
 }
 
-// Adds a finding if the subscriptions in `members` keep accumulating. `pattern` is their common name pattern, or empty
+void name_group(const std::string& pattern, std::optional<std::int64_t> connected, model::Finding& finding) {
+  finding.group = pattern;
+  finding.subject += " [" + pattern + "]";
+  finding.details.emplace_back("group", pattern);
+  finding.details.emplace_back("connected", value_or_null(connected));
+}
+
+// Adds a finding if a client has left the subscriptions in `members` behind. `pattern` is their common name pattern, or empty
 // if their names are unrelated.
 void check_accumulating_subscriptions(const ClusterContext& c, const std::string& ns, const std::string& pattern,
-                                      const LeftoverSubscriptions& members, RuleOutput& out) {
+                                      const LeftoverSubscriptions& members, ConnectedMembers& connected, RuleOutput& out) {
   const auto window = c.thresholds.growth_window;
   const TimeMs now = c.snapshot.at_ms;
   if (!is_steady_leak(members, c.thresholds, now) && !is_large_leak(members, c.thresholds, now)) return;
@@ -162,17 +170,23 @@ void check_accumulating_subscriptions(const ClusterContext& c, const std::string
   const Duration oldest{now - generations.front().used_ms};
   if (is_limited_by_expiration(c.snapshot, members, oldest)) return;
   auto& finding = out.add_namespace(ns);
-  finding.group = pattern;
   finding.owner = common_owner(members);
   finding.since_ms = generations.front().used_ms;
-  finding.summary =
-      fmt::format("{} subscriptions {} have accumulated without a consumer over about {}.", members.size(),
-                  pattern.empty() ? "with unrelated names" : "named " + pattern, format_duration(oldest));
-  finding.details = {{"count", std::ssize(members)}, {"generations", std::ssize(generations)}};
+  const LeftoverSubscription& newest = *std::ranges::max_element(members, {}, &LeftoverSubscription::created_ms);
+  finding.summary = fmt::format("{} subscriptions {} were left behind; the newest was created {} ago.", members.size(),
+                                pattern.empty() ? "with unrelated names" : "named " + pattern,
+                                format_duration(Duration{*elapsed_ms(newest.created_ms, now)}));
+  finding.details = {
+      {"count", std::ssize(members)}, {"generations", std::ssize(generations)}, {"newest_created_ms", newest.created_ms}};
   if (!finding.owner.empty()) finding.details.emplace_back("owner", finding.owner);
   if (pattern.empty()) return;
-  finding.subject += " [" + pattern + "]";
-  finding.details.emplace_back("group", pattern);
+  std::set<std::string_view> topics;
+  for (const LeftoverSubscription& member : members) topics.insert(member.topic);
+  const std::optional<std::int64_t> count = connected.count(pattern, topics);
+  name_group(pattern, count, finding);
+  if (!count || !model::has_generated_names(pattern)) return;
+  const Naming naming = naming_of(c.evaluation.find_subscription(newest.topic, newest.name).value());
+  finding.summary += " " + connected_members_sentence(naming, *count);
 }
 
 // Returns the leftovers that may be one leak although their names are unrelated. Leaves out those last used very
@@ -199,11 +213,39 @@ LeftoverSubscriptions find_unrelated_leftovers(const ClusterContext& c, const Le
   return unrelated;
 }
 
-void check(const ClusterContext& c, RuleOutput& out) {
-  for (const auto& [ns, patterns] : leftovers_by_namespace(c)) {
-    for (const auto& [pattern, members] : patterns) check_accumulating_subscriptions(c, ns, pattern, members, out);
-    check_accumulating_subscriptions(c, ns, "", find_unrelated_leftovers(c, patterns), out);
+// A cleanup ends a leak's warning, but not its cause. Reports the clients on cleaned topics that will leak again.
+void check_cleaned_topics(const ClusterContext& c, ConnectedMembers& connected, RuleOutput& out) {
+  using NamespaceAndGroup = std::pair<std::string, std::string>;
+  std::set<std::string_view> cleaned;
+  for (const model::RemovedCursor& removed : c.evaluation.removed) cleaned.insert(model::without_partition(removed.topic));
+  std::map<NamespaceAndGroup, std::set<std::string_view>> topics_by_group;
+  for (const std::string_view topic : cleaned) {
+    for (const std::string& group : connected.leaking_groups_on(topic))
+      topics_by_group[{std::string(model::namespace_of(topic)), group}].insert(topic);
   }
+  for (const model::Finding& finding : out.findings) {
+    if (finding.rule == out.rule.id) topics_by_group.erase({finding.ns.value(), finding.group});
+  }
+  for (const auto& [key, topics] : topics_by_group) {
+    const auto& [ns, group] = key;
+    const std::optional<std::int64_t> count = connected.count(group, topics);
+    if (!count) continue;
+    model::Finding& finding = out.add_namespace(ns);
+    finding.severity = model::Severity::kInfo;
+    finding.summary = leaking_client_sentence(group, *count);
+    finding.remedy = "Give the client a fixed subscription name, or use a reader.";
+    name_group(group, count, finding);
+  }
+}
+
+void check(const ClusterContext& c, RuleOutput& out) {
+  ConnectedMembers connected(c.evaluation, c.patterns.origins);
+  for (const auto& [ns, patterns] : leftovers_by_namespace(c)) {
+    for (const auto& [pattern, members] : patterns)
+      check_accumulating_subscriptions(c, ns, pattern, members, connected, out);
+    check_accumulating_subscriptions(c, ns, "", find_unrelated_leftovers(c, patterns), connected, out);
+  }
+  check_cleaned_topics(c, connected, out);
 }
 
 // Reports a topic that exceeds one of Tidemark's limits, because the largest leaks do.
@@ -237,11 +279,13 @@ extern constexpr Rule kRule{
     .id = model::RuleId::kSubscriptionCountGrowth,
     .level = model::Level::kNamespace,
     .severity = model::Severity::kWarning,
+    .checks_scalable_topics = true,
     .description =
-        "New subscriptions keep replacing old ones, which remain without a consumer, or a topic has too many to track.",
+        "A client has replaced its subscriptions again and again, and left the old ones behind, or a topic has too many "
+        "to track. For a day after a cleanup, the finding stays as `info` if the client still has generated names.",
     .needs = "One poll.",
     .remedy =
-        "Find the client that creates a new subscription on each start, and give it a stable name or use a reader.",
+        "Make sure that the client uses a fixed subscription name or a reader. Then remove the leftovers.",
     .check_topic = check_untracked_topic,
     .check_cluster = check,
 };

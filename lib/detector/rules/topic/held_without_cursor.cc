@@ -25,6 +25,7 @@ struct Cause {
   Severity severity;
   std::string_view text;
   std::optional<model::Cause> stored_as = {};
+  std::string_view remedy = {};  // for a cause without `stored_as`
 };
 
 constexpr Cause kOpenLedger{model::FindingCause::kOpenLedger, Severity::kInfo,
@@ -38,20 +39,20 @@ constexpr Cause kTerminated{kOpenLedger.kind, Severity::kInfo,
                             "of acknowledged data remains in the last ledger, which a terminated topic never closes.",
                             model::Cause::kOpenLedger};
 constexpr Cause kRetention{model::FindingCause::kRetention, Severity::kInfo,
-                           "of acknowledged data is kept by the retention policy."};
+                           "of acknowledged data is kept by the retention policy.", {}, "Ask the owner whether the retention is needed. A lower one deletes messages for good."};
 constexpr Cause kCompacted{model::FindingCause::kCompacted, Severity::kInfo,
                            "is in the compacted ledger, which keeps the latest message of every key.",
                            model::Cause::kCompacted};
 constexpr Cause kCursorAtLedgerEnd{
     model::FindingCause::kBoundary, Severity::kInfo,
-    "remains until the next publish because a cursor is on the last entry of a closed ledger."};
+    "remains until the next publish because a cursor is on the last entry of a closed ledger.", {}, "No action is needed."};
 constexpr Cause kReader{model::FindingCause::kReader, Severity::kWarning,
-                        "is pinned by a slow reader. On this Pulsar version, readers prevent ledger deletion."};
+                        "is pinned by a slow reader. On this Pulsar version, readers prevent ledger deletion.", {}, "Close the slow reader, or let it catch up."};
 constexpr Cause kUnloaded{model::FindingCause::kUnloaded, Severity::kWarning,
                           "of acknowledged data remains because brokers do not trim unloaded topics.",
                           model::Cause::kAwaitingTrim};
 constexpr Cause kPendingTrim{model::FindingCause::kPendingTrim, Severity::kInfo,
-                             "was released recently and will be deleted at the next retention check."};
+                             "was released recently and will be deleted at the next retention check.", {}, "No action is needed."};
 
 bool reaches_held_min_bytes(std::int64_t bytes, const Thresholds& thresholds) {
   return bytes >= std::max<std::int64_t>(1, thresholds.held_min_bytes);
@@ -68,6 +69,7 @@ void report_held_bytes(const TopicContext& c, const Cause& cause, std::int64_t b
   finding.summary = fmt::format("{} {}", format_stored_bytes(bytes, offloaded), cause.text);
   finding.cause = cause.kind;
   finding.stored_as = cause.stored_as;
+  finding.remedy = cause.remedy;
   finding.bytes = bytes;
   finding.details = {{"cause", name_of(finding.cause)}, {"bytes", bytes}};
   if (offloaded > 0) finding.details.emplace_back("offloaded_bytes", offloaded);
@@ -249,6 +251,7 @@ void check_partitioned_topics(const ClusterContext& c, RuleOutput& out) {
                                     format_bytes(bytes), cause.text);
       finding.cause = cause.kind;
       finding.stored_as = cause.stored_as;
+  finding.remedy = cause.remedy;
       finding.bytes = bytes;
       finding.details = {{"cause", name_of(finding.cause)},
                          {"bytes", bytes},
@@ -267,9 +270,7 @@ extern constexpr Rule kRule{
     .reads_internal_stats = true,
     .description = "A topic stores data that no durable cursor pins.",
     .needs = "One poll.",
-    .remedy =
-        "Close the slow reader if `cause` is `reader`. The causes `boundary` and `pending_trim` need no action. For "
-        "the others, see docs/disk-full.md#storage-by-cause.",
+    .remedy = kRemedyByCause,
     .check_topic = check,
     .check_cluster = check_partitioned_topics,
 };

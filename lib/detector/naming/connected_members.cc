@@ -1,0 +1,68 @@
+#include "detector/naming/connected_members.h"
+
+#include <fmt/format.h>
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/units.h"
+#include "detector/naming/naming.h"
+#include "detector/naming/origin.h"
+#include "model/results/subscription.h"
+#include "model/snapshot.h"
+#include "model/states.h"
+
+namespace tidemark::detector {
+
+results::Subscription with_group(results::Subscription subscription, const OriginPatterns& origins) {
+  if (!subscription.group.empty()) return subscription;
+  NameOrigin inferred = origins.infer_origin(subscription.cursor);
+  subscription.origin = inferred.origin;
+  subscription.group = std::move(inferred.group);
+  return subscription;
+}
+
+const ConnectedMembers::TopicGroups& ConnectedMembers::read(std::string_view topic) {
+  const auto [entry, is_new] = topics_.try_emplace(std::string(topic));
+  TopicGroups& groups = entry->second;
+  if (!is_new) return groups;
+  evaluation_->for_each_subscription({.topic = std::string(topic)}, [&](const results::Subscription& one) {
+    if (one.kind != model::CursorKind::kSubscription || one.connection == model::Connection::kIdle) return;
+    const results::Subscription member = with_group(one, *origins_);
+    if (member.connection == model::Connection::kUnknown) {
+      groups.unknown.insert(member.group);
+      return;
+    }
+    ++groups.connected[member.group];
+    if (naming_of(member) == Naming::kNewEachStart) groups.leaking_groups.insert(member.group);
+  });
+  return groups;
+}
+
+std::optional<std::int64_t> ConnectedMembers::count(std::string_view group, const std::set<std::string_view>& topics) {
+  std::int64_t sum = 0;
+  for (const std::string_view topic : topics) {
+    const TopicGroups& groups = read(topic);
+    if (groups.unknown.contains(group)) return std::nullopt;
+    if (const auto found = groups.connected.find(group); found != groups.connected.end()) sum += found->second;
+  }
+  return sum;
+}
+
+std::string connected_members_sentence(Naming naming, std::int64_t count) {
+  if (count == 0) return "No connected consumer has such a name.";
+  const std::string consumers = counted(count, "connected consumer still has", "connected consumers still have");
+  const std::string_view effect = naming == Naming::kNewEachStart ? ", so leftovers keep accumulating" : "";
+  return fmt::format("{} such a name{}.", consumers, effect);
+}
+
+std::string leaking_client_sentence(std::string_view group, std::int64_t count) {
+  return fmt::format("{} a generated name like {}, so each restart leaves a subscription behind.",
+                     counted(count, "connected consumer still has", "connected consumers still have"), group);
+}
+
+}  // namespace tidemark::detector
