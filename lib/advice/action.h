@@ -69,6 +69,7 @@ struct Action {
   // The forecast for the most urgent disk after this action. Set only while space is short, and `outcome` is promised.
   std::optional<results::DiskForecast> disk_after = {};
   std::vector<std::string> named_groups = {};  // the subscription names or name patterns that the remedy names
+  bool leaves_no_risk = false;                 // see leaves_no_disk_risk(); set only with Benefit::kEndsRisk
   bool is_essential = false;                   // shown even when the list of actions is shortened
 };
 

@@ -75,7 +75,7 @@ bool is_enough(const Action& action) {
   if (action.urgency == Urgency::kOutage) return true;
   // If adding space is urgent, it ranks before the steps for the data that fills the disks.
   if (action.benefit == Benefit::kAddsSpace) return action.urgency == Urgency::kNone;
-  return action.benefit == Benefit::kEndsRisk && action.is_reliable();
+  return action.leaves_no_risk && action.is_reliable();
 }
 
 // Chooses the actions that a shortened list shows: the urgent ones, and then a few more until one is enough. `actions`
@@ -211,6 +211,7 @@ Advice advise(const Situation& situation) {
   // A higher quota would fill the disks sooner.
   if (!has_disk_warning(situation.evaluation)) append_first(quota_steps(situation), actions);
   append_first(ttl_steps(situation), actions);
+  append_first(expiration_steps(situation), actions);
   if (std::optional<Action> untracked = untracked_topic_step(situation)) actions.push_back(std::move(*untracked));
   std::ranges::move(usage_steps(situation, advice.usage), std::back_inserter(actions));
   add_fallback_steps(situation, actions);

@@ -52,7 +52,7 @@ Remedy compact_bookies(const Situation& situation, const Usage& row) {
         situation.invocation.compact(DryRun::kYes), Effect::kInvestigates};
   }
   if (!outcome.compaction.has_safe_bookie) {
-    return {"Prepare the bookies for a compaction, which is not safe yet; this dry run says what each one needs.",
+    return {"A compaction is not safe yet. Do this dry run to see what each bookie needs.",
             situation.invocation.compact(DryRun::kYes), Effect::kInvestigates};
   }
   const Command command = situation.invocation.compact(DryRun::kNo);

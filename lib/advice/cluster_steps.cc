@@ -142,6 +142,23 @@ std::vector<Action> ttl_steps(const Situation& situation) {
   return steps;
 }
 
+std::vector<Action> expiration_steps(const Situation& situation) {
+  std::vector<Action> steps;
+  std::set<std::string> places;
+  for (const auto& finding : situation.listed().findings) {
+    if (finding.rule != model::RuleId::kExpirationAtRisk) continue;
+    const std::string_view topic = model::without_partition(finding.topic.value());
+    const bool is_topic_level =
+        model::effective_expiration_minutes(situation.snapshot, topic).source == model::PolicySource::kTopic;
+    const std::string place = is_topic_level ? model::short_topic_name(topic) : finding.ns.value();
+    if (!places.insert(place).second) continue;
+    Remedy remedy{fmt::format("Raise or turn off the subscription expiration of {}.", place)};
+    remedy.reason = fmt::format("It can delete '{}' with its unread messages.", finding.cursor.value());
+    steps.push_back({"expiration", place, remedy, Urgency::kLosesMessages});
+  }
+  return steps;
+}
+
 std::optional<Action> untracked_topic_step(const Situation& situation) {
   const model::Finding* largest = nullptr;
   for (const model::Finding& finding : situation.listed().findings) {

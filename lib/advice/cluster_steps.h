@@ -1,5 +1,5 @@
 #pragma once
-// The actions that are not about a row of disk usage: outages, quotas, TTLs and more disk space. Thread-safe.
+// The actions that are not about a row of disk usage: outages, policies and more disk space. Thread-safe.
 
 #include <optional>
 #include <vector>
@@ -18,6 +18,9 @@ std::vector<Action> quota_steps(const Situation& situation);
 
 // Returns an action for each topic whose TTL has expired delayed messages before their delivery.
 std::vector<Action> ttl_steps(const Situation& situation);
+
+// Returns an action for each namespace or topic whose subscription expiration can delete a needed subscription.
+std::vector<Action> expiration_steps(const Situation& situation);
 
 // Returns an action for the largest topic that has too many subscriptions to track.
 std::optional<Action> untracked_topic_step(const Situation& situation);

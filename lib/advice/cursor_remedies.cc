@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 #include <vector>
 
@@ -13,6 +14,7 @@
 #include "base/formats/text/display_text.h"
 #include "base/formats/text/escape.h"
 #include "base/units.h"
+#include "detector/naming/naming.h"
 #include "model/consumer_identity.h"
 #include "model/name_glob.h"
 
@@ -38,10 +40,39 @@ model::Selection selection_of(CursorRows rows) {
   return model::Selection::of(std::move(members));
 }
 
-// Returns the instruction to review subscriptions that the default plan lists.
-std::string review_instruction(CursorRows rows) {
+// The consumer of such a row never returns, because its client takes a new name at each start.
+bool is_left_by_restarts(const Usage* row) {
+  return detector::naming_of(row->cursors->largest) == detector::Naming::kNewEachStart;
+}
+
+bool is_of_replicas(const Usage* row) { return detector::naming_of(row->cursors->largest) == detector::Naming::kReplica; }
+
+std::size_t count_members(CursorRows rows) {
   std::size_t count = 0;
   for (const Usage* row : rows) count += row->cursors->members.size();
+  return count;
+}
+
+// Returns the rows' owner, or "the owner" if it is unknown, or "the owners" if they differ.
+std::string owner_of(CursorRows rows) {
+  const auto name_of_owner = [](const Usage* row) { return row->cursors->largest.owner.value_or("the owner"); };
+  const std::string first = name_of_owner(rows.front());
+  const bool is_shared = std::ranges::all_of(rows, [&](const Usage* row) { return name_of_owner(row) == first; });
+  return is_shared ? first : "the owners";
+}
+
+// Returns a sentence without its period.
+std::string fix_client_clause(CursorRows rows) {
+  return fmt::format("Make sure that the client of {} uses a fixed subscription name", label_of(rows));
+}
+
+// Returns the instruction to review subscriptions that the default plan lists.
+std::string review_instruction(CursorRows rows) {
+  const std::size_t count = count_members(rows);
+  if (std::ranges::all_of(rows, is_left_by_restarts)) {
+    const std::string leftovers = count > 1 ? counted(count, "leftover") : "the leftover";
+    return fmt::format("{}, and review {} for removal.", fix_client_clause(rows), leftovers);
+  }
   const Usage& first = *rows.front();
   if (count > 1)
     return fmt::format("Review {} subscriptions for removal, such as {}; some may still be needed.", count,
@@ -52,8 +83,26 @@ std::string review_instruction(CursorRows rows) {
 // Returns the instruction for idle subscriptions.
 std::string start_or_remove_instruction(CursorRows rows) {
   const bool must_wait = std::ranges::any_of(rows, [](const Usage* row) { return row->cursors->may_be_reconnecting; });
+  if (std::ranges::all_of(rows, is_left_by_restarts)) {
+    return fmt::format("{}, and plan the removal of the leftovers{}.", fix_client_clause(rows),
+                       must_wait ? " that have been unused for an hour" : "");
+  }
   const std::string_view condition = must_wait ? "they are still gone in an hour" : "they are gone";
-  return fmt::format("Start the consumers of {}, or plan the removal if {}.", label_of(rows), condition);
+  std::vector<const Usage*> may_return;
+  std::ranges::remove_copy_if(rows, std::back_inserter(may_return), is_left_by_restarts);
+  if (may_return.size() == rows.size())
+    return fmt::format("Start the consumers of {}, or plan the removal if {}.", label_of(rows), condition);
+  return fmt::format("Review {} for removal{}; some may still be needed.", label_of(rows),
+                     must_wait ? " in an hour" : "");
+}
+
+std::string question_about(CursorRows rows) {
+  if (std::ranges::all_of(rows, is_of_replicas)) {
+    return fmt::format("Ask {} whether the StatefulSet of {} was scaled down for good.", owner_of(rows),
+                       label_of(rows));
+  }
+  return fmt::format("Ask {} whether {} {} still needed.", owner_of(rows), label_of(rows),
+                     rows.size() > 1 ? "are" : "is");
 }
 
 bool is_in_namespace_over_memory_limit(const Situation& situation, const results::Subscription& cursor) {
@@ -115,9 +164,14 @@ Remedy ask_about_consumer(const Situation& situation, CursorRows rows) {
   const bool is_group = first.has_several_names || first.has_several_topics;
   const std::string_view scope = is_group ? model::namespace_of(topic) : topic;
   const std::string name = is_group ? make_subscription_glob(first) : std::string(first.largest.cursor);
-  const std::string owner = first.largest.owner.value_or("the owner");
-  return {fmt::format("Ask {} whether the consumer of {} will return.", owner, label_of(rows)),
-          situation.invocation.explain(scope, name)};
+  std::vector<const Usage*> left_by_restarts;
+  std::vector<const Usage*> may_return;
+  std::ranges::partition_copy(rows, std::back_inserter(left_by_restarts), std::back_inserter(may_return),
+                              is_left_by_restarts);
+  std::vector<std::string> sentences;
+  if (!left_by_restarts.empty()) sentences.push_back(fix_client_clause(left_by_restarts) + ".");
+  if (!may_return.empty()) sentences.push_back(question_about(may_return));
+  return {fmt::to_string(fmt::join(sentences, " ")), situation.invocation.explain(scope, name)};
 }
 
 Remedy read_unknown_state(const Situation& situation, const Usage& row) {

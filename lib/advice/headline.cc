@@ -45,8 +45,8 @@ std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation
 // Returns a report line that says why no bookie has reported its disk usage, and what the operator can try.
 std::string missing_disks_line(const model::Snapshot& snapshot) {
   if (snapshot.is_standalone) {
-    return "Pulsar standalone reports no disk usage. Its journal and entry logs keep space after messages are deleted, "
-           "so check its data folder with du.";
+    return "Pulsar standalone reports no disk usage, so run du on its data folder. Deleted messages stay in the "
+           "journal and the entry logs for a while.";
   }
   const auto& bookies = snapshot.bookies;
   if (bookies.empty()) {
@@ -56,7 +56,7 @@ std::string missing_disks_line(const model::Snapshot& snapshot) {
   const auto& first = bookies.front();
   if (first.reachable) return fmt::format("Disk usage is unknown: bookie {} does not report it yet.", first.name);
   if (bookies_may_be_down(snapshot))
-    return "Disk usage is unknown: every bookie refused the connection. They may be down.";
+    return "Disk usage is unknown: the bookies are down, or use another HTTP port.";
   return fmt::format(
       "Disk usage is unknown: the bookies may be down or out of reach. Run Tidemark in the cluster's network, or "
       "forward their HTTP ports and add --set clusters.0.bookies.urls.0=URL, with urls.1 and so on. The first error: "
@@ -72,11 +72,13 @@ void add_cause_lines(const DiskUsage& usage, const MainCause& main, std::vector<
   if (main.removal) lines.push_back(outcome_sentence("Removing them", *main.removal));
 }
 
+bool has_all_topics(const results::Evaluation& evaluation) {
+  return evaluation.coverage.unknown == 0 && !evaluation.storage.may_omit_topics();
+}
+
 // True if all topics and bookies were read.
 bool has_complete_data(const Situation& situation) {
-  const auto& evaluation = situation.evaluation;
-  return evaluation.coverage.unknown == 0 && !evaluation.storage.may_omit_topics() &&
-         situation.snapshot.omitted_bookies == 0 &&
+  return has_all_topics(situation.evaluation) && situation.snapshot.omitted_bookies == 0 &&
          std::ranges::all_of(situation.snapshot.bookies, &model::BookieView::reachable);
 }
 
@@ -85,7 +87,7 @@ std::string all_clear_line(const Situation& situation) {
   const results::Evaluation& evaluation = situation.evaluation;
   if (!detector::disks_are_safe_for_now(evaluation)) return {};
   const bool has_reliable_forecast = !evaluation.disks.empty() && !evaluation.growth.is_incomplete();
-  if (!has_reliable_forecast) return "The topics and subscriptions that were read have no warning.";
+  if (!has_reliable_forecast) return has_all_topics(evaluation) ? "No topic or subscription has a warning." : "";
   const bool has_date = detector::most_urgent_disk(evaluation)->full_ms.has_value();
   if (has_complete_data(situation)) return has_date ? "Nothing is urgent yet." : "Nothing is urgent.";
   // The unread data can make a date earlier.

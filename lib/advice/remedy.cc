@@ -6,11 +6,10 @@
 
 #include "advice/bookie_remedies.h"
 #include "advice/cursor_remedies.h"
-#include "advice/dispatch.h"
 #include "advice/topic_remedies.h"
 #include "advice/usage/backlogs.h"
 #include "advice/usage/usage.h"
-#include "detector/naming/origin.h"
+#include "detector/naming/naming.h"
 #include "detector/rules/registry.h"
 
 namespace tidemark::advice {
@@ -26,6 +25,28 @@ Remedy compare_namespaces(const Situation& situation, const Usage& row) {
   const std::string_view data = descriptor_of(category).description;
   return {fmt::format("Compare the namespaces and owners, because much data in smaller topics is {}.", data),
           situation.invocation.scan_all()};
+}
+
+// Returns what can be done about a subscription without a consumer, ending with its removal.
+std::vector<std::string> choices_of_owner(const Remedy& removal, const results::Subscription& subscription) {
+  const std::string prevention(detector::prevention_advice_for(subscription));
+  const std::string_view how_to_keep =
+      model::is_scalable(subscription.topic) ? "add a silence" : "set tidemark.keep or add a silence";
+  const auto plan = [&](std::string_view instruction) {
+    return fmt::format("{}, which deletes unread messages for good.{}{}", instruction,
+                       removal.reason.empty() ? "" : " ", removal.reason);
+  };
+  switch (detector::naming_of(subscription)) {
+    case detector::Naming::kNewEachStart:
+      return {prevention, plan("Then plan the removal")};
+    case detector::Naming::kReplica:
+      return {fmt::format("If its StatefulSet will be scaled up again, {}.", how_to_keep),
+              plan("Otherwise, plan the removal")};
+    case detector::Naming::kFixed:
+      break;
+  }
+  return {fmt::format("A monthly job looks the same. To keep it, {}.", how_to_keep),
+          plan("Otherwise, plan the removal")};
 }
 
 }  // namespace
@@ -114,34 +135,19 @@ Remedy remedy_for(const Situation& situation, const results::Group& group) {
       row.problem() == Cause::kLeak || row.problem() == Cause::kIdle || row.problem() == Cause::kJustUsed;
   if (!lacks_consumer) return remedy_for(situation, row);
   Remedy remedy = removal_remedy(situation, std::array{&row});
-  // Only `tidemark plan` reads messages, so only it can recognize a dead-letter topic that has a custom name.
-  if (row.problem() == Cause::kLeak) remedy.reason = "The plan skips a topic if it finds dead letters.";
-  if (row.problem() == Cause::kJustUsed)
-    remedy.reason =
-        "It was used recently, so its consumer may only be reconnecting, and a plan skips it for up to an hour.";
+  if (row.problem() == Cause::kJustUsed) remedy.reason = "A plan skips it for an hour, because it was just used.";
   return remedy;
 }
 
-std::vector<std::string> explain_remedy(const Situation& situation, const Remedy& remedy, const results::Group& group) {
-  const results::Subscription& worst = group.worst;
-  std::vector<std::string> paragraphs{describe_with_details(remedy)};
-  if (worst.consumers > 0) {
-    const std::string rates = collect_dispatch_stats(situation, worst).text();
-    if (!rates.empty()) paragraphs.front() += " " + rates;
+std::vector<std::string> explain_remedy(const Remedy& remedy, const results::Subscription& worst) {
+  if (remedy.effect == Effect::kRemoves) return choices_of_owner(remedy, worst);
+  if (worst.silence) return {"Ask the owner whether the backlog is still needed."};
+  std::vector<std::string> sentences{remedy.instruction};
+  for (const std::string_view sentence : {std::string_view(remedy.reason), remedy.loses, remedy.details}) {
+    if (!sentence.empty()) sentences.emplace_back(sentence);
   }
-  if (worst.owner && group.has_one_owner) paragraphs.push_back(fmt::format("Contact the owner, {}.", *worst.owner));
-  if (worst.silence) {
-    paragraphs.push_back(fmt::format("Its finding is silenced with the reason \"{}\".", worst.silence->reason));
-  } else if (remedy.effect == Effect::kRemoves) {
-    paragraphs.push_back(
-        fmt::format("A job that runs rarely, such as a monthly one, looks the same. To keep it, {}add a silence. To "
-                    "give it more time, use detect.overrides.",
-                    model::is_scalable(worst.topic) ? "" : "set its tidemark.keep property or "));
-    paragraphs.emplace_back(detector::prevention_advice_for(worst.origin));
-  }
-  if (worst.consumers > 0)
-    paragraphs.emplace_back("Do not remove the subscription: it is in use, and its messages would be lost.");
-  return paragraphs;
+  if (worst.consumers > 0) sentences.emplace_back("It is in use, so do not remove it.");
+  return sentences;
 }
 
 std::string describe_remedy(const Situation& situation, const model::Finding& finding) {
@@ -155,6 +161,7 @@ std::string describe_remedy(const Situation& situation, const model::Finding& fi
     const results::Group group = results::make_single_member_group(*subscription, evaluation.at_ms);
     return describe_with_details(remedy_for(situation, make_unsized_row(evaluation, group)));
   }
+  if (!finding.remedy.empty()) return std::string(finding.remedy);
   if (const std::optional<Usage> row = usage_of_finding(finding))
     return describe_with_details(remedy_for(situation, *row));
   return std::string(detector::rule_with(finding.rule).remedy);

@@ -53,4 +53,8 @@ const model::Finding* full_or_needed_bookie(const results::Evaluation& evaluatio
 // the size of a ledger disk is unknown.
 bool ends_disk_risk(const results::Evaluation& evaluation, std::span<const results::DiskForecast> disks_after);
 
+// True if no estimate of `disks_after` fills a ledger disk within 14 days, not even one that assumes that the remaining
+// recent backlogs keep growing.
+bool leaves_no_disk_risk(std::span<const results::DiskForecast> disks_after);
+
 }  // namespace tidemark::advice

@@ -45,7 +45,8 @@ using GrowingGroups = std::set<std::pair<std::string_view, std::string_view>>;
 GrowingGroups find_growing_groups(const results::Evaluation& evaluation) {
   GrowingGroups groups;
   for (const model::Finding& finding : evaluation.findings) {
-    if (finding.rule == model::RuleId::kSubscriptionCountGrowth && finding.ns)
+    const bool is_warning = finding.severity > model::Severity::kInfo;
+    if (finding.rule == model::RuleId::kSubscriptionCountGrowth && finding.ns && is_warning)
       groups.emplace(*finding.ns, finding.group);
   }
   return groups;
@@ -297,11 +298,16 @@ class StepBuilder {
     const auto idle_fills_quota = [](const Usage& row) {
       return row.problem() == Cause::kIdle && quota_urgency(row) != Urgency::kNone;
     };
-    const bool leaves_risk =
-        has_disk_warning(evaluation_) && default_plan && default_plan->benefit != Benefit::kEndsRisk;
-    if (leaves_risk || (default_plan && std::ranges::any_of(usage_.rows, idle_fills_quota))) {
+    const auto falls_short = [&](const Action& plan) {
+      const bool leaves_disk_warning = has_disk_warning(evaluation_) && plan.benefit != Benefit::kEndsRisk;
+      return leaves_disk_warning || std::ranges::any_of(usage_.rows, idle_fills_quota);
+    };
+    if (default_plan && falls_short(*default_plan)) {
       IdleSteps wider = idle_steps(IdleScope::kWithLeaks);
-      if (wider.removes_leaks) return static_cast<void>(std::ranges::move(wider.steps, std::back_inserter(actions_)));
+      if (wider.removes_leaks) {
+        std::ranges::move(wider.steps, std::back_inserter(actions_));
+        return;
+      }
     }
     if (default_plan && !is_useless_removal(*default_plan, leaks)) actions_.push_back(std::move(*default_plan));
     std::ranges::move(idle_steps(IdleScope::kWithoutLeakingGroups).steps, std::back_inserter(actions_));
@@ -434,9 +440,8 @@ class StepBuilder {
     const std::int64_t bytes = row.size.disk_bytes;
     if (bytes == 0) return {};
     const std::string share = share_text(bytes, usage_.total_disk_bytes);
-    if (row.size.topic_bytes == 0) return fmt::format("That data takes {} of the {}.", share, usage_.total_name());
-    return fmt::format("That data is {}, or {} of the {}.", format_bytes(row.size.topic_bytes), share,
-                       usage_.total_name());
+    const std::string size = row.size.topic_bytes > 0 ? fmt::format(" ({})", format_bytes(row.size.topic_bytes)) : "";
+    return fmt::format("This step concerns {} of the {}{}.", share, usage_.total_name(), size);
   }
 
   // Sets what the step frees, and whether it ends the risk, if `cleanup` is its result.
@@ -453,6 +458,7 @@ class StepBuilder {
     if (step.outcome && step.outcome->is_promised()) step.disk_after = disks[urgent_index];
     if (!ends_disk_risk(evaluation_, disks)) return;
     step.benefit = Benefit::kEndsRisk;
+    step.leaves_no_risk = leaves_no_disk_risk(disks);
     if (has_full_or_needed_bookie_) step.urgency = Urgency::kBlocksWrites;
   }
 

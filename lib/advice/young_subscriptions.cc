@@ -14,7 +14,7 @@ namespace {
 // Returns how much longer the subscription must stay inactive, or nullopt if the threshold does not decide that.
 std::optional<Duration> time_until_abandoned(const results::Evaluation& evaluation, const results::Subscription& one) {
   if (one.state != model::State::kIdle || one.connection == model::Connection::kConnected) return std::nullopt;
-  const bool may_pause_longer = one.has_longer_threshold || one.longest_pause_ms.has_value();
+  const bool may_pause_longer = one.allowed_pause_ms.has_value() || one.longest_pause_ms.has_value();
   if (may_pause_longer || is_silenced_or_protected(one)) return std::nullopt;
   const Duration inactive{evaluation.at_ms - one.inactivity.since_ms.value_or(evaluation.at_ms)};
   if (inactive >= evaluation.abandoned_after) return std::nullopt;

@@ -17,8 +17,8 @@ namespace tidemark::advice {
 inline constexpr const char* kTheBookies = "the bookies";
 
 struct DiskUsage {
-  // Returns "used space", or "known data" if the disks cannot be compared with the topics.
-  std::string_view total_name() const { return covers_disks ? "used space" : "known data"; }
+  // Returns "used space", or "stored data" if the disks cannot be compared with the topics.
+  std::string_view total_name() const { return covers_disks ? "used space" : "stored data"; }
 
   // True if data is over 5% of the used space or of the growth, and so worth a recommendation.
   bool is_major(std::int64_t disk_bytes, double disk_bytes_per_day) const;

@@ -142,7 +142,7 @@ class ClusterScorer {
     count(scores_.rows_add_up, difference < used_bytes / 100, "the rows of disk usage do not add up");
     for (const advice::Action& action : actions) {
       if (!action.is_essential || !action.disk_after) continue;
-      const bool hides_others = action.benefit == advice::Benefit::kEndsRisk;
+      const bool hides_others = action.leaves_no_risk;
       const Removal removal = carry_out(scan, action, now_ + (hides_others ? kHorizon : 2 * kStep));
       const double promised =
           std::ranges::max(action.outcome->disks, {}, &detector::DiskOutcome::usage_after).usage_after;
