@@ -1,20 +1,27 @@
 #include "report/explanation.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <chrono>
+#include <functional>
 #include <optional>
 #include <set>
+#include <utility>
 
+#include "advice/dispatch.h"
 #include "advice/remedy.h"
 #include "advice/usage/disk_space.h"
 #include "advice/young_subscriptions.h"
 #include "base/time.h"
 #include "base/units.h"
 #include "cleanup/group_text.h"
+#include "detector/cursor/expiration.h"
 #include "detector/cursor/verdict.h"
+#include "detector/naming/connected_members.h"
+#include "detector/naming/naming.h"
 #include "model/consumer_identity.h"
-#include "model/name_glob.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
 
@@ -25,21 +32,45 @@ using model::State;
 
 void add_remedy(const advice::Situation& situation, const results::Group& group, Explanation& out) {
   const advice::Remedy remedy = remedy_for(situation, group);
-  out.remedy = explain_remedy(situation, remedy, group);
+  out.remedy = advice::explain_remedy(remedy, group.worst);
   if (!remedy.command.empty()) out.commands = {remedy.command.text()};
+}
+
+void for_each_member(const results::Evaluation& evaluation, const results::Group& group,
+                     const std::function<void(const results::Subscription&)>& visit) {
+  results::Filter members;
+  members.ns = model::namespace_of(group.worst.topic);
+  members.group = group.worst.group;
+  evaluation.for_each_subscription(members, visit);
 }
 
 // Returns the members whose removal results::Group::frees_bytes assumes.
 advice::CursorSet removable_members(const results::Evaluation& evaluation, const results::Group& group) {
-  results::Filter members;
-  members.ns = model::namespace_of(group.worst.topic);
-  members.group = group.worst.group;
   advice::CursorSet removable;
-  evaluation.for_each_subscription(members, [&](const results::Subscription& one) {
+  for_each_member(evaluation, group, [&](const results::Subscription& one) {
     const bool is_removed = group.listed > 0 ? is_plannable(one) : results::could_be_removed(one);
     if (is_removed) removable.emplace(results::topic_of(one), one.cursor);
   });
   return removable;
+}
+
+detector::PredictedExpiry predict_expiry(const advice::Situation& situation, const results::Subscription& one) {
+  const auto policy = detector::expiration_in_force(situation.snapshot, one.topic);
+  if (!policy || one.kind != model::CursorKind::kSubscription) return {};
+  return detector::predict_first_expiry(situation.evaluation, *policy, one);
+}
+
+// Returns the sentence about the member that can expire first, or an empty string.
+std::string first_expiry_sentence(const advice::Situation& situation, const results::Group& group) {
+  detector::PredictedExpiry first;
+  std::string name;
+  for_each_member(situation.evaluation, group, [&](const results::Subscription& one) {
+    const detector::PredictedExpiry own = predict_expiry(situation, one);
+    if (!own.precedes(first)) return;
+    first = own;
+    name = one.cursor;
+  });
+  return detector::expiry_sentence(first, fmt::format("'{}'", name));
 }
 
 // Builds the Explanation of one subscription, sentence by sentence. The constructor's arguments must outlive it.
@@ -51,25 +82,29 @@ class Explainer {
   Explanation explain(const advice::Situation& situation) && {
     out_.summary = is_notable(verdict_) ? detector::make_state_finding(verdict_).summary
                                         : std::string(model::descriptor_of(verdict_.state).description);
-    if (const auto& partitions = verdict_.partitions; partitions.count > 1) {
-      add("The subscription is in this state on {} of {} partitions. Consumers, backlog and sizes are totals. "
-          "Positions and times are those of {}.",
-          partitions.count_in_worst_state, partitions.count,
-          verdict_.topic.substr(results::topic_of(verdict_).size() + 1));
+    if (verdict_.partitions.count > 1 && !is_consumerless(state_)) {
+      add("It is in this state on {} of {} partitions.", verdict_.partitions.count_in_worst_state,
+          verdict_.partitions.count);
     }
     if (verdict_.state != state_) add("The last confirmed state is {}.", model::name_of(state_));
     if (verdict_.stale) add("Some values are missing or outdated.");
-    explain_consumers();
-    if (const auto& last = verdict_.last_consumer)
-      add("Its last known consumer was seen {}: {}.",
-          last->seen_ms < evaluation_.at_ms ? time_since(last->seen_ms) + " ago" : "in this poll", to_string(*last));
-    explain_position_and_backlog();
+    if (verdict_.owner) add("Owner: {}.", *verdict_.owner);
+    explain_consumers(situation);
+    explain_backlog();
+    if (!is_consumerless(state_)) explain_position();
     explain_inactivity();
-    explain_pinned_storage(situation);
+    explain_sizes();
+    explain_removal(situation);
     explain_rule_findings(situation);
-    if (verdict_.state != State::kOk || needs_more_history(verdict_) || !other_remedies_.empty())
+    if (verdict_.state != State::kOk || needs_more_history(verdict_))
       add_remedy(situation, results::make_single_member_group(verdict_, evaluation_.at_ms), out_);
-    for (const auto& remedy : other_remedies_) out_.remedy.emplace_back(remedy);
+    if (verdict_.state == State::kOk && detector::naming_of(verdict_) == detector::Naming::kNewEachStart) {
+      add("Its name is generated, so the client's next start leaves it behind.");
+      out_.remedy.emplace_back(detector::prevention_advice_for(verdict_));
+    }
+    // They come first, because the remedy of the state ends in its command.
+    out_.remedy.insert(out_.commands.empty() ? out_.remedy.end() : out_.remedy.begin(), other_remedies_.begin(),
+                       other_remedies_.end());
     return std::move(out_);
   }
 
@@ -90,38 +125,48 @@ class Explainer {
     return format_duration(Duration{std::max<TimeMs>(0, evaluation_.at_ms - at)});
   }
 
-  void explain_consumers() {
-    if (detail_of<bool>("topic_loaded") == false)
-      add("The topic looks unloaded. The brokers' statistics can be a minute old.");
+  void explain_consumers(const advice::Situation& situation) {
+    if (detail_of<bool>("topic_loaded") == false) add("The topic is unloaded.");
     if (detail_of<bool>("connected") == false) add("The replicator is not connected to the remote cluster.");
-    if (verdict_.kind != model::CursorKind::kSubscription || !verdict_.consumers) return;
-    if (*verdict_.consumers > 0)
-      return add("{} connected.", counted(*verdict_.consumers, "consumer is", "consumers are"));
-    const auto seen = verdict_.last_consumer ? std::nullopt : detail_of<std::int64_t>("consumer_last_seen_ms");
-    add("No consumer is connected.{}", seen ? " Tidemark last saw one " + time_since(*seen) + " ago." : "");
+    if (verdict_.kind != model::CursorKind::kSubscription) return;
+    const bool is_in_trouble = is_notable(verdict_) && !is_consumerless(state_) && verdict_.consumers > 0;
+    const std::string rates = is_in_trouble ? advice::collect_dispatch_stats(situation, verdict_).text() : "";
+    if (!rates.empty()) {
+      add("{}", rates);
+    } else if (verdict_.consumers > 0) {
+      add("{} connected.", counted(*verdict_.consumers, "consumer is", "consumers are"));
+    } else if (verdict_.consumers == 0 && !is_consumerless(state_)) {
+      add("No consumer is connected.");
+    }
+    if (const auto& last = verdict_.last_consumer) {
+      add("Its last known consumer was seen {}: {}.",
+          last->seen_ms < evaluation_.at_ms ? time_since(last->seen_ms) + " ago" : "in this poll", to_string(*last));
+    }
   }
 
-  void explain_position_and_backlog() {
-    if (verdict_.mark_delete) {
-      const auto since = detail_of<std::int64_t>("position_first_seen_ms");
-      const auto read = detail_of<std::int64_t>("position_read_ms");
-      const Duration unchanged{since && read ? *read - *since : 0};
-      add("The mark-delete position is {}{}.", model::to_string(*verdict_.mark_delete),
-          unchanged.count() > 0 ? " and has not changed for at least " + format_duration(unchanged) : "");
+  void explain_backlog() {
+    if (!verdict_.backlog_entries && verdict_.backlog_age_ms < 1000) return;
+    std::vector<std::string> parts;
+    if (verdict_.backlog_entries)
+      parts.push_back(lower_bound_prefix() + counted(*verdict_.backlog_entries, "entry", "entries"));
+    if (verdict_.backlog_age_ms >= 1000)
+      parts.push_back(fmt::format("at least {} old", format_duration(Duration{*verdict_.backlog_age_ms})));
+    add("Backlog: {}.", fmt::join(parts, ", "));
+    const auto before = detail_of<std::int64_t>("backlog_entries_before");
+    const auto start = detail_of<std::int64_t>("window_start_ms");
+    if (start && before && verdict_.partitions.count <= 1)
+      add("It had {} {} ago.", counted(*before, "entry", "entries"), time_since(*start));
+  }
+
+  void explain_position() {
+    if (verdict_.mark_delete && is_notable(verdict_)) {
+      const std::string_view topic = results::topic_of(verdict_);
+      const bool is_partition = topic != verdict_.topic;
+      add("Mark-delete position: {}{}.", model::to_string(*verdict_.mark_delete),
+          is_partition ? fmt::format(" on {}", verdict_.topic.substr(topic.size() + 1)) : "");
     }
     if (const auto from = detail_of<std::string>("rewound_from")) add("A seek or reset moved it back from {}.", *from);
-    if (verdict_.backlog_entries)
-      add("The backlog has {}{}.", lower_bound_prefix(), counted(*verdict_.backlog_entries, "entry", "entries"));
-    const auto before = detail_of<std::int64_t>("backlog_entries_before");
-    if (const auto start = detail_of<std::int64_t>("window_start_ms");
-        start && before && verdict_.partitions.count <= 1)
-      add("It had {} {} ago.", counted(*before, "entry", "entries"), time_since(*start));
-    if (verdict_.backlog_age_ms >= 1000)
-      add("The oldest unacknowledged message is at least {} old.", format_duration(Duration{*verdict_.backlog_age_ms}));
-    if (verdict_.hole) {
-      add("Entry {} is not acknowledged, although {}.", model::to_string(verdict_.hole->first),
-          counted(verdict_.hole->acked_entries_behind, "later entry is", "later entries are"));
-    }
+    if (verdict_.hole) add("Entry {} is not acknowledged.", model::to_string(verdict_.hole->first));
     if (verdict_.holder) add("The consumer {} holds unacknowledged messages.", verdict_.holder->name);
   }
 
@@ -129,71 +174,46 @@ class Explainer {
     if (verdict_.drain == model::Drain::kTtl) add("Only the message TTL advances the cursor.");
     if (verdict_.drain == model::Drain::kEviction) add("Only backlog quota eviction advances the cursor.");
     if (!is_consumerless(state_)) return;
-    const auto source = detail_of<std::string_view>("not_active_after_source");
-    if (source && is_before(verdict_.age.since_ms, evaluation_.at_ms)) {
-      add("There has been no activity for {} {} (source: {}).", verdict_.age.confirmed_since_ms ? "about" : "at least",
-          time_since(*verdict_.age.since_ms), *source == "observed" ? "Tidemark's own polls" : *source);
-      if (const auto confirmed = verdict_.age.confirmed_since_ms) {
-        add("{} is confirmed. A waiting consumer or a cursor reset may have gone unnoticed.",
-            *confirmed < evaluation_.at_ms ? "Only the last " + time_since(*confirmed) + " of that age"
-                                           : "None of that age");
-      }
-    }
     if (const std::string note = advice::abandonment_note(evaluation_, verdict_); !note.empty()) add("{}", note);
-    if (verdict_.created_ms) add("The subscription was created {} ago.", time_since(*verdict_.created_ms));
     if (const auto seconds = detail_of<std::int64_t>("longest_pause_seconds"))
-      add("Its longest recent pause before a consumer returned was {}.", format_duration(Duration{*seconds * 1000}));
+      add("Its consumer has returned after a pause of {}.", format_duration(Duration{*seconds * 1000}));
     if (verdict_.group_basis == model::GroupBasis::kComparison) {
-      add("It is in the group {}, whose members have similar names and were used one after another.", verdict_.group);
-    } else if (!verdict_.group.empty() && model::escape_as_glob(verdict_.cursor) != verdict_.group) {
-      add("Its name looks generated and matches {}.", verdict_.group);
+      add("It is in the group {}, whose members were used one after another.", verdict_.group);
+    } else if (model::has_generated_names(verdict_.group)) {
+      add("Group: {}.", verdict_.group);
     }
   }
 
-  void explain_pinned_storage(const advice::Situation& situation) {
-    const auto offloaded = offloaded_or_zero(verdict_);
-    if (verdict_.pinned_bytes.value_or(0) > 0)
-      add("It keeps {}{} from being deleted.", lower_bound_prefix(),
-          bytes_text(verdict_.pinned_bytes, offloaded.pinned));
-    if (has_estimated_sizes(verdict_))
-      add("Its sizes are estimates, because the segments of a scalable topic report no ledgers or positions.");
+  void explain_sizes() {
+    if (has_estimated_sizes(verdict_)) add("On a scalable topic, sizes are estimates.");
     if (detail_of<bool>("lacks_segments") && verdict_.state != State::kUnused)
       add("It has no cursor on the newest segments, so its backlog leaves out their unread messages.");
     if (model::is_scalable(verdict_.topic) && verdict_.consumers > 0)
-      add("On a scalable topic, Tidemark cannot check whether its consumers acknowledge messages.");
-    if (verdict_.kept_by_retention)
-      add("The retention policy would keep its backlog after a removal. Only a lower retention frees that storage, "
-          "and it deletes the topic's older messages for good.");
-    if (verdict_.measured_ms)
-      add("Its sizes were measured {} ago and may have changed.", time_since(*verdict_.measured_ms));
+      add("Tidemark cannot check whether its consumers acknowledge messages.");
+    if (verdict_.measured_ms) add("Its sizes were measured {} ago.", time_since(*verdict_.measured_ms));
+  }
+
+  void explain_removal(const advice::Situation& situation) {
+    if (verdict_.kept_by_retention) add("The retention policy would keep its backlog after a removal.");
     if (!results::could_be_removed(verdict_) || !verdict_.reclaimable_bytes) return;
-    const auto freed = bytes_text(verdict_.reclaimable_bytes, offloaded.reclaimable);
-    const bool shares_storage = verdict_.tie && *verdict_.reclaimable_bytes > 0;
-    if (shares_storage && verdict_.partitions.count > 1) {
-      add("Removing it frees less than {}, because other cursors need the same ledger on at least one partition.",
-          freed);
-    } else if (shares_storage) {
-      add("Removing it frees nothing while {} the same ledger. Removing all of them frees {}.",
-          counted(verdict_.tie->count - 1, "other cursor needs", "other cursors need"), freed);
-    } else {
-      const std::int64_t now = *verdict_.reclaimable_bytes;
-      const advice::CursorSet itself{{results::topic_of(verdict_), verdict_.cursor}};
-      const std::int64_t later = advice::freed_without(situation, itself).after_rollover_bytes;
-      const bool frees_nothing = now == 0 && later == 0;
-      const bool shares_pinned_ledger = verdict_.tie && known_pinned_bytes(verdict_) > 0;
-      if (frees_nothing && shares_pinned_ledger) {
-        add("Removing only this subscription frees no space yet, because {} the same ledger.",
-            counted(verdict_.tie->count - 1, "other cursor needs", "other cursors need"));
-      } else {
-        add("Removing only this subscription frees {}.", format_freed_bytes(now > 0 ? freed : "nothing", now, later));
-      }
-      if (verdict_.reclaimable_bytes > known_pinned_bytes(verdict_))
-        add("That includes acknowledged messages, because the broker deletes whole ledgers.");
+    const advice::CursorSet itself{{results::topic_of(verdict_), verdict_.cursor}};
+    const detector::FreedStorage freed = advice::freed_without(situation, itself);
+    const bool frees_data = freed.bytes > 0 || freed.after_rollover_bytes > 0;
+    const bool shares_ledgers = verdict_.tie && known_pinned_bytes(verdict_) > 0;
+    if (frees_data) {
+      const bool exceeds_backlog = freed.bytes + freed.after_rollover_bytes > known_pinned_bytes(verdict_);
+      const std::int64_t offloaded = std::min(freed.bytes, offloaded_or_zero(verdict_).reclaimable);
+      add("A removal frees {}{}.", offloaded > 0 ? bytes_text(freed.bytes, offloaded) : to_text(freed),
+          exceeds_backlog ? ", including acknowledged messages" : "");
+    } else if (shares_ledgers) {
+      add("A removal frees no space yet, because {} the same ledger.",
+          counted(verdict_.tie->count - 1, "other cursor needs", "other cursors need"));
+    } else if (freed.known && !verdict_.kept_by_retention) {
+      add("A removal frees no space yet.");
     }
-    if (verdict_.topic_reclaimable_bytes.value_or(0) > 0 &&
-        (verdict_.tie || verdict_.topic_reclaimable_bytes != verdict_.reclaimable_bytes)) {
+    if (verdict_.topic_reclaimable_bytes > freed.bytes) {
       add("On this topic, up to {} is reclaimable.",
-          bytes_text(verdict_.topic_reclaimable_bytes, offloaded.topic_reclaimable));
+          bytes_text(verdict_.topic_reclaimable_bytes, offloaded_or_zero(verdict_).topic_reclaimable));
     }
   }
 
@@ -204,8 +224,11 @@ class Explainer {
       if (finding.is_state() || !is_finding_for_subscription(finding, verdict_) || !rules.insert(finding.rule).second)
         continue;
       add("{} (rule {})", finding.summary, finding.rule_name());
-      if (!verdict_.silence && !finding.is_silenced) other_remedies_.push_back(describe_remedy(situation, finding));
+      if (!finding.is_silenced) other_remedies_.push_back(describe_remedy(situation, finding));
     }
+    if (rules.contains(model::RuleId::kExpirationAtRisk)) return;
+    const std::string expiry = detector::expiry_sentence(predict_expiry(situation, verdict_), "it");
+    if (!expiry.empty()) add("{}", expiry);
   }
 
   const results::Evaluation& evaluation_;
@@ -222,33 +245,41 @@ Explanation explain(const advice::Situation& situation, const results::Subscript
   return Explainer(situation.evaluation, subscription).explain(situation);
 }
 
-Explanation explain(const advice::Situation& situation, const results::Group& group) {
-  const auto& worst = group.worst;
+Explanation explain(const advice::Situation& situation, const results::Group& group,
+                    std::optional<std::int64_t> connected) {
+  const results::Evaluation& evaluation = situation.evaluation;
   Explanation out;
   out.summary = members_text(group) + ".";
-  if (group.backlog_age_ms > 0) {
-    out.details.push_back(fmt::format("The oldest unacknowledged message is at least {} old.",
-                                      format_duration(Duration{*group.backlog_age_ms})));
+  std::vector<std::string>& details = out.details;
+  if (group.min_age >= std::chrono::seconds{1})
+    details.push_back(fmt::format("Inactive for {} {}.", group.estimated ? "about" : "at least", format_duration(*group.min_age)));
+  if (group.backlog_age_ms > 0)
+    details.push_back(fmt::format("Backlog: at least {} old.", format_duration(Duration{*group.backlog_age_ms})));
+  if (group.topics > 1) details.push_back(largest_topics_text(group));
+  if (detector::naming_of(group.worst) == detector::Naming::kNewEachStart) {
+    if (const std::optional<std::int64_t> age_ms = elapsed_ms(group.newest_created_ms, evaluation.at_ms))
+      details.push_back(fmt::format("The newest was created {} ago.", format_duration(Duration{*age_ms})));
+    if (connected) details.push_back(detector::connected_members_sentence(detector::Naming::kNewEachStart, *connected));
   }
-  for (const auto& [bytes, topic] : group.largest_topics)
-    out.details.push_back(
-        fmt::format("Pins {} on {}.", bytes > 0 ? format_bytes(*bytes) : "no storage that could be measured", topic));
-  out.details.push_back(fmt::format("One member is {}. {}", worst.cursor, detector::make_state_finding(worst).summary));
   if (group.frees_bytes) {
-    const auto members =
-        group.listed > 0 ? counted(group.listed, "member") + " in the default plan" : "members without a consumer";
-    const detector::FreedStorage freed =
-        advice::freed_without(situation, removable_members(situation.evaluation, group));
-    out.details.push_back(fmt::format("Removing the {} frees {}.", members, to_text(freed)));
+    const advice::CursorSet removable = removable_members(evaluation, group);
+    const bool is_all = group.listed == 0 || std::cmp_equal(removable.size(), group.members.total());
+    const std::string members =
+        is_all ? "them" : fmt::format("the {} in the default plan", removable.size());
+    details.push_back(fmt::format("Removing {} frees {}.", members, to_text(advice::freed_without(situation, removable))));
   }
-  if (group.overlap) out.details.push_back(cleanup::overlap_text(*group.overlap));
+  if (group.overlap) details.push_back(cleanup::overlap_text(*group.overlap));
+  if (std::string expiry = first_expiry_sentence(situation, group); !expiry.empty()) details.push_back(std::move(expiry));
   add_remedy(situation, group, out);
-  if (group.unlisted_idle > 0) {
-    out.remedy.push_back(
-        fmt::format("The plan below includes up to {} that the default plan omits. It skips any that may have been "
-                    "used in the last hour.",
-                    counted(group.unlisted_idle, "member")));
-  }
+  if (group.listed > 0 && group.unlisted_idle > 0)
+    out.remedy.push_back(fmt::format("This command also selects the {}.", counted(group.unlisted_idle, "idle one")));
+  return out;
+}
+
+Explanation explain_leaking_client(const results::Subscription& member, std::int64_t connected) {
+  Explanation out;
+  out.summary = detector::leaking_client_sentence(member.group, connected);
+  out.remedy.emplace_back(detector::prevention_advice_for(member));
   return out;
 }
 

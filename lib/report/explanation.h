@@ -2,6 +2,8 @@
 // Explains a cursor's state in plain sentences, for the web UI and `tidemark explain`. The text contains untrusted
 // names, so escape it for display. The functions are thread-safe.
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,7 +15,7 @@ namespace tidemark::report {
 struct Explanation {
   std::string summary;
   std::vector<std::string> details;
-  // Sentences that say what to do and what effect it has, followed by general advice. Empty if no action is needed.
+  // Sentences that say what to do and what effect it has, in order. Empty if no action is needed.
   std::vector<std::string> remedy;
   std::vector<std::string> commands;  // The shell command that carries out the remedy. Empty if there is none.
 };
@@ -21,7 +23,12 @@ struct Explanation {
 // Explains a subscription's state and what to do about it. `subscription` must come from `situation.evaluation`.
 Explanation explain(const advice::Situation& situation, const results::Subscription& subscription);
 
-// Explains a group of similarly named subscriptions. `group` must come from results::ranked_groups().
-Explanation explain(const advice::Situation& situation, const results::Group& group);
+// Explains a group of similarly named subscriptions. `group` must come from results::ranked_groups(). `connected` is the
+// number of its members that have a consumer, if that is known.
+Explanation explain(const advice::Situation& situation, const results::Group& group,
+                    std::optional<std::int64_t> connected);
+
+// Explains a group that has no leftovers, but `connected` members whose client takes a new name at each start.
+Explanation explain_leaking_client(const results::Subscription& member, std::int64_t connected);
 
 }  // namespace tidemark::report

@@ -88,20 +88,26 @@ std::vector<std::string> subscription_notes(const results::Subscription& subscri
   return details;
 }
 
-// Counts the subscriptions that are in state `ok` but whose backlog is old or has reached a quota.
-std::int32_t count_ok_with_backlog_problem(const results::Evaluation& evaluation) {
+// The subscriptions that are in state `ok`, but that a report should not count as such.
+struct DoubtfulCounts {
+  std::int32_t with_old_backlog = 0;
+  std::int32_t at_quota = 0;
+};
+
+DoubtfulCounts count_ok_with_backlog_problem(const results::Evaluation& evaluation) {
   std::set<std::pair<std::string, std::string>> doubtful;
   const auto add = [&](const results::Subscription& one) {
     if (one.kind == model::CursorKind::kSubscription && last_known_state(one) == model::State::kOk)
       doubtful.emplace(results::topic_of(one), one.cursor);
   };
   evaluation.for_each_subscription({.notable = true}, add);
+  const auto with_old_backlog = static_cast<std::int32_t>(doubtful.size());
   for (const auto& finding : evaluation.findings | std::views::filter(detector::is_reached_quota)) {
     const auto topic = model::without_partition(finding.topic.value());
     if (!finding.cursor) continue;
     if (const auto holder = evaluation.find_subscription(topic, *finding.cursor)) add(*holder);
   }
-  return static_cast<std::int32_t>(doubtful.size());
+  return {with_old_backlog, static_cast<std::int32_t>(doubtful.size()) - with_old_backlog};
 }
 
 // Leaves out healthy subscriptions, because their owners are not looked up.
@@ -134,10 +140,11 @@ std::string subscription_counts_text(const results::Evaluation& evaluation) {
   });
   auto counts = evaluation.totals().subscriptions.by_state;
   const auto doubtful = count_ok_with_backlog_problem(evaluation);
-  counts[model::State::kOk] -= doubtful;
+  counts[model::State::kOk] -= doubtful.with_old_backlog + doubtful.at_quota;
   std::vector<std::string> parts;
   if (counts.total() > 0) parts.push_back(state_counts_text(counts));
-  if (doubtful > 0) parts.push_back(fmt::format("{} with a backlog to check", doubtful));
+  if (doubtful.with_old_backlog > 0) parts.push_back(fmt::format("{} with an old backlog", doubtful.with_old_backlog));
+  if (doubtful.at_quota > 0) parts.push_back(fmt::format("{} at a backlog quota", doubtful.at_quota));
   if (parts.empty()) parts.emplace_back(evaluation.coverage.unknown == 0 ? "none seen" : "none could be evaluated");
   auto text = fmt::format("Subscriptions: {}", fmt::join(parts, ", "));
   if (internal.total() > 0) text += "; internal cursors: " + state_counts_text(internal);
@@ -192,6 +199,17 @@ std::string reason_text(const results::Subscription& subscription, TimeMs now) {
   const std::string summary = detector::make_state_finding(subscription).summary;
   const std::vector<std::string> notes = subscription_notes(subscription, now);
   return notes.empty() ? summary : fmt::format("{} Details: {}.", summary, fmt::join(notes, "; "));
+}
+
+std::string largest_topics_text(const results::Group& group) {
+  const std::size_t namespace_length = model::namespace_of(group.worst.topic).size() + 1;
+  std::vector<std::string> topics;
+  for (const auto& [bytes, topic] : group.largest_topics) {
+    const std::string name = model::short_topic_name(topic);
+    const std::string size = bytes > 0 ? fmt::format(" ({})", format_bytes(*bytes)) : "";
+    topics.push_back((model::is_scalable(topic) ? name : name.substr(namespace_length)) + size);
+  }
+  return fmt::format("Topics: {}.", names_text(topics, group.topics));
 }
 
 std::string members_text(const results::Group& group) {

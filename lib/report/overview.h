@@ -21,7 +21,7 @@ std::string subscription_counts_text(const results::Evaluation& evaluation);
 // Formats a cursor's age, such as "8d 2h". A bound starts with ">= " or "<= ", and an estimate with "~ ". Returns "-"
 // if the age is unknown or the cursor is in use.
 std::string age_text(const model::CursorVerdict& verdict, TimeMs now);
-// Formats the time for which all of a group's subscriptions have been inactive, such as ">= 8d".
+// Formats the time for which all members in the group's state have been inactive, such as ">= 8d".
 std::string age_text(const results::Group& group);
 
 // Formats a size, and the `offloaded` part of it that is in tiered storage. Returns "-" for an unknown size.
@@ -50,6 +50,9 @@ inline bool is_held_by_consumer(const model::CursorVerdict& cursor) {
 
 // Explains the state of a subscription that has a finding, followed by details such as "owner team-a".
 std::string reason_text(const results::Subscription& subscription, TimeMs now);
+
+// Names the group's largest topics and what it pins there, as in "Topics: paid (14.9 MB), packed (14.6 MB) and 8 more."
+std::string largest_topics_text(const results::Group& group);
 
 // Describes the members of a group, such as "140 abandoned, 3 idle on 12 topics; 2 silenced; owner team-a".
 std::string members_text(const results::Group& group);

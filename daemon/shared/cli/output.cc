@@ -57,9 +57,10 @@ void print_findings(const PrintablePoll& printable, const OutputArguments& outpu
   } else {
     auto options = terminal_options();
     options.all = output.all;
-    // Wrap redirected output too, because people read it in a pod's log. With --all, leave the lines unwrapped.
+    // Wrap redirected output too, because people read it in a pod's log. 
     constexpr std::size_t kRedirectedWidth = 100;
-    if (options.width == 0 && !output.all) options.width = kRedirectedWidth;
+    constexpr std::size_t kRedirectedWidthForAll = 120;
+    if (options.width == 0) options.width = output.all ? kRedirectedWidthForAll : kRedirectedWidth;
     options.problems = printable.problems;
     options.interrupted = printable.interrupted;
     std::cout << report::render_terminal_report(printable.situation, options);

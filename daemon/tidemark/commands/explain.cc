@@ -3,8 +3,11 @@
 
 #include <algorithm>
 #include <iostream>
+#include <map>
+#include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "daemon/shared/cli/options.h"
@@ -12,6 +15,8 @@
 #include "daemon/shared/cli/selection_options.h"
 #include "daemon/shared/cli/single_scan.h"
 #include "daemon/tidemark/commands/commands.h"
+#include "daemon/shared/monitor/from_settings.h"
+#include "detector/naming/connected_members.h"
 #include "model/name_glob.h"
 #include "report/explanation.h"
 #include "report/text/display_text.h"
@@ -23,17 +28,16 @@ namespace {
 void print_explanation(model::State state, std::string_view scope, std::string_view name,
                        const report::Explanation& explanation) {
   const auto width = terminal_options().width;
-  const auto print_list = [&](const char* title, const std::vector<std::string>& sentences) {
-    if (!sentences.empty()) std::cout << "\n" << title << "\n";
-    for (const auto& sentence : sentences)
-      std::cout << report::wrap(report::escape_unprintable(sentence), width, 4).replace(2, 1, "-");
+  const auto print_list = [&](const std::vector<std::string>& sentences) {
+    for (const auto& sentence : sentences) std::cout << report::wrap_with_hanging_indent(report::escape_unprintable(sentence), width, "  ", 4);
   };
   const auto heading = fmt::format("{}: {} [{}]", model::name_of(state), scope, name);
   std::cout << report::escape_unprintable(heading) << "\n"
             << report::wrap(report::escape_unprintable(explanation.summary), width);
-  print_list("Evidence:", explanation.details);
-  print_list("Remedy:", explanation.remedy);
-  for (const auto& command : explanation.commands) std::cout << "\nNext step:\n  " << command << "\n";
+  print_list(explanation.details);
+  if (!explanation.remedy.empty()) std::cout << "\nNext steps:\n";
+  print_list(explanation.remedy);
+  for (const auto& command : explanation.commands) std::cout << "  " << command << "\n";
 }
 
 // Finds a subscription by its name, or else by the escaped form in which reports and suggested commands print it.
@@ -60,6 +64,48 @@ std::vector<results::Group> matching_groups(const results::Evaluation& evaluatio
   auto groups = results::ranked_groups(evaluation, {.filter = {.notable = true}});
   std::erase_if(groups, [&](const auto& group) { return !names.contains(group.worst.group); });
   return groups;
+}
+
+// The subscriptions of one group that have a consumer.
+struct ConnectedGroup {
+  results::Subscription member;
+  std::set<std::string_view> topics;
+};
+
+// Returns the groups with a member that matches `glob`, and that has a consumer or may have one.
+std::map<std::string, ConnectedGroup> connected_groups(const results::Evaluation& evaluation, const std::string& glob,
+                                                       const detector::OriginPatterns& origins) {
+  std::map<std::string, ConnectedGroup> groups;
+  evaluation.for_each_subscription({}, [&](const results::Subscription& one) {
+    if (one.kind != model::CursorKind::kSubscription || one.connection == model::Connection::kIdle) return;
+    const results::Subscription member = detector::with_group(one, origins);
+    if (!model::glob_matches(glob, member.cursor, member.group)) return;
+    groups.try_emplace(member.group, member).first->second.topics.insert(results::topic_of(member));
+  });
+  return groups;
+}
+
+// Explains the groups that match `glob`. Returns false if there is none.
+bool explain_groups(const advice::Situation& situation, const std::string& glob,
+                    const detector::OriginPatterns& origins) {
+  std::map<std::string, ConnectedGroup> in_use = connected_groups(situation.evaluation, glob, origins);
+  detector::ConnectedMembers connected(situation.evaluation, origins);
+  bool is_first = true;
+  const auto print = [&](const results::Subscription& member, std::string_view name, const report::Explanation& text) {
+    if (!std::exchange(is_first, false)) std::cout << "\n";
+    print_explanation(member.state, model::namespace_of(member.topic), name, text);
+  };
+  for (const results::Group& group : matching_groups(situation.evaluation, glob)) {
+    const auto own = in_use.extract(group.worst.group);
+    const std::optional<std::int64_t> count = own ? connected.count(own.key(), own.mapped().topics) : 0;
+    print(group.worst, group.name(), report::explain(situation, group, count));
+  }
+  for (const auto& [name, group] : in_use) {
+    const std::optional<std::int64_t> count = connected.count(name, group.topics);
+    if (count && detector::naming_of(group.member) == detector::Naming::kNewEachStart)
+      print(group.member, name, report::explain_leaking_client(group.member, *count));
+  }
+  return !is_first;
 }
 
 // Returns the topic or namespace to scan. A subscription pattern such as "web-*" needs the whole namespace, because its
@@ -101,9 +147,13 @@ int run(const ExplainArguments& arguments) {
   if (const auto migrated = model::to_scalable_topic_name(topic); !found && result->evaluation->find_topic(migrated))
     found = find_by_real_or_printed_name(*result->evaluation, migrated, arguments.subscription);
   for (const auto& line : result->snapshot->missing_data_notes) print_note(line);
-  const auto groups =
-      found ? std::vector<results::Group>() : matching_groups(*result->evaluation, arguments.subscription);
-  if (!found && groups.empty()) {
+  const auto origins = detector::OriginPatterns::compile(thresholds_from_settings(settings->all).origins);
+  if (!origins) return fail(origins.error());
+  const advice::Situation situation{*result->snapshot, *result->evaluation, arguments.invocation};
+  if (found) {
+    print_explanation(found->state, found->partitions.count > 1 ? results::topic_of(*found) : found->topic,
+                      found->cursor, report::explain(situation, detector::with_group(*found, *origins)));
+  } else if (!explain_groups(situation, arguments.subscription, *origins)) {
     const std::string ns = place->namespaces.empty() ? "" : *place->namespaces.begin();
     const auto no_match = fmt::format(
         "no idle, suspect, unused or abandoned subscription in {} matches '{}'; list them with `tidemark scan --all`",
@@ -116,20 +166,11 @@ int run(const ExplainArguments& arguments) {
     result->problems.erase(kPrometheusHistoryProblem);
     return fail(Error{result->problem_lines().empty() ? error.code() : Errc::kNetwork, error.text()});
   }
-  const advice::Situation situation{*result->snapshot, *result->evaluation, arguments.invocation};
-  if (found) {
-    print_explanation(found->state, found->partitions.count > 1 ? results::topic_of(*found) : found->topic,
-                      found->cursor, report::explain(situation, *found));
-  }
-  for (const auto& group : groups) {
-    print_explanation(group.worst.state, model::namespace_of(group.worst.topic), group.name(),
-                      report::explain(situation, group));
-    std::cout << "\n";
-  }
   if (!std::cout.flush()) return fail(Error{Errc::kIo, "cannot write to standard output"});
-  const bool is_age_unproven = found && (found->state == model::State::kIdle || found->state == model::State::kSuspect);
+  const bool is_age_unproven = found && found->connection == model::Connection::kIdle &&
+                               (found->state == model::State::kIdle || found->state == model::State::kSuspect);
   if (is_age_unproven && !has_history_source(settings->all))
-    std::cerr << "tidemark: a broker restart resets the idle time. " << kHistoryHint << "\n";
+    std::cerr << "tidemark: a broker restart resets the inactive time. " << kHistoryHint << "\n";
   return kClean;
 }
 

@@ -14,6 +14,7 @@
 #include "advice/young_subscriptions.h"
 #include "base/units.h"
 #include "cleanup/group_text.h"
+#include "detector/naming/naming.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
 #include "report/text/table_layout.h"
@@ -42,7 +43,12 @@ std::vector<std::string> value_cells(const results::Group& group, TimeMs now) {
           size_cell(group, group.frees_bytes, group.frees_complete)};
 }
 
-// Returns the detailed table row that --all shows for a subscription group, with full topic names and explanations.
+std::string place_text(const results::Group& group) {
+  if (group.topics > 1) return fmt::format("{} ({} topics)", model::namespace_of(group.worst.topic), group.topics);
+  return short_topic_name(results::topic_of(group.worst));
+}
+
+// Returns the detailed table row that --all shows for a subscription group, with explanations.
 TableRow full_row(const results::Group& group, TimeMs now) {
   auto worst = group.worst;
   // `tie` lists the other subscriptions that need the same oldest ledger. Clear it, so that the row does not name them
@@ -50,13 +56,12 @@ TableRow full_row(const results::Group& group, TimeMs now) {
   if (group.overlap) worst.tie = nullptr;
   TableRow row{state_text(worst), group.severity, {}, value_cells(group, now), {}};
   if (group.members.total() == 1) {
-    row.names.emplace_back(worst.partitions.count == 1 ? worst.topic : results::topic_of(worst));
+    row.names = {short_topic_name(worst.partitions.count == 1 ? worst.topic : results::topic_of(worst))};
     row.notes = {reason_text(worst, now)};
   } else {
-    const auto topics = std::views::values(group.largest_topics);
-    row.names = {fmt::to_string(fmt::join(topics, ", "))};
-    if (group.topics > topics.size()) row.names[0] += fmt::format(" and {} more", group.topics - topics.size());
+    row.names = {place_text(group)};
     row.notes = {members_text(group)};
+    if (group.topics > 1) row.notes.push_back(largest_topics_text(group));
   }
   row.names.emplace(row.names.begin(), group.name());
   if (group.overlap) row.notes.push_back(cleanup::overlap_text(*group.overlap));
@@ -95,9 +100,7 @@ TableRow short_row(const results::Group& group) {
   } else if (has_several_per_topic) {
     name += fmt::format(" ({})", group.members.total());
   }
-  std::string topic = short_topic_name(results::topic_of(worst));
-  if (group.topics > 1) topic = fmt::format("{} ({} topics)", model::namespace_of(worst.topic), group.topics);
-  row.names = {name, topic};
+  row.names = {name, place_text(group)};
   const std::string owner = group.has_one_owner ? worst.owner.value_or("") : "";
   row.values = {owner, rounded_age_text(group),
                 size_cell(group, group.pinned.pinned_bytes, group.pinned.pinned_complete)};
@@ -110,12 +113,32 @@ TableRow short_row(const results::Group& group) {
   return row;
 }
 
-// Returns the rows of a shortened table, largest first: the largest groups, one for each kind of warning, and one for
-// each name that `advice` has.
+// True if the consumer may simply be between two runs.
+bool is_idle_job(const results::Group& group) {
+  return last_known_state(group.worst) == model::State::kIdle &&
+         detector::naming_of(group.worst) != detector::Naming::kNewEachStart;
+}
+
+std::int64_t displayed_bytes(const results::Group& group) {
+  return group.pinned.pinned_bytes.value_or(group.rank_bytes);
+}
+
+// Returns the rows of a shortened table: the largest groups, one for each kind of warning, and one for each name that
+// `advice` has. Idle jobs come last, and a small one does not stand in place of larger leaks.
 std::vector<TableRow> main_rows(std::vector<results::Group> groups, const advice::Advice& advice) {
   constexpr std::size_t kLargestShown = 5;
-  const auto size_of = [](const results::Group& group) { return group.pinned.pinned_bytes.value_or(group.rank_bytes); };
-  std::ranges::stable_sort(groups, std::greater{}, size_of);
+  constexpr std::size_t kMaxLeaksShown = 10;
+  std::ranges::stable_sort(groups, std::greater{}, [](const results::Group& group) {
+    return std::pair(!is_idle_job(group), displayed_bytes(group));
+  });
+  const auto is_named = [&](const results::Group& group) {
+    return advice.named_groups.contains(advice::name_pattern_or_name(group.worst));
+  };
+  std::int64_t smallest_job_bytes = INT64_MAX;
+  for (const results::Group& group : groups) {
+    if (is_idle_job(group) && is_named(group)) smallest_job_bytes = displayed_bytes(group);
+  }
+
   std::set<std::pair<model::State, model::CursorKind>> warnings;
   std::set<std::string_view> names;
   std::vector<TableRow> rows;
@@ -123,9 +146,10 @@ std::vector<TableRow> main_rows(std::vector<results::Group> groups, const advice
     const results::Subscription& worst = group.worst;
     const bool has_warning = group.severity > model::Severity::kInfo;
     const bool is_new_warning = has_warning && warnings.emplace(last_known_state(worst), worst.kind).second;
-    const std::string_view pattern = advice::name_pattern_or_name(worst);
-    const bool is_new_name = advice.named_groups.contains(pattern) && names.insert(pattern).second;
-    if (rows.size() < kLargestShown || is_new_warning || is_new_name) rows.push_back(short_row(group));
+    const bool is_new_name = is_named(group) && names.insert(advice::name_pattern_or_name(worst)).second;
+    const bool outranks_job = has_warning && displayed_bytes(group) > smallest_job_bytes;
+    const bool fits = rows.size() < (outranks_job ? kMaxLeaksShown : kLargestShown);
+    if (fits || is_new_warning || is_new_name) rows.push_back(short_row(group));
   }
   return rows;
 }
@@ -142,8 +166,8 @@ std::string subscriptions_section(const results::Evaluation& evaluation, const a
   TableHeader header{"STATE", {"SUBSCRIPTION", "TOPIC"}, {"OWNER", "BACKLOG AGE", "PINNED"}, {"OWNER"}};
   std::vector<TableRow> rows;
   if (options.all) {
-    header.values = {"OWNER", "AGE", "BACKLOG", "BACKLOG AGE", "PER DAY", "PINNED", "RECLAIMABLE"};
-    header.optional = {"BACKLOG", "AGE", "PER DAY", "OWNER"};
+    header.values = {"OWNER", "INACTIVE FOR", "BACKLOG", "BACKLOG AGE", "PER DAY", "PINNED", "RECLAIMABLE"};
+    header.optional = {"BACKLOG", "PER DAY", "INACTIVE FOR", "OWNER"};
     for (const results::Group& group : groups) rows.push_back(full_row(group, evaluation.at_ms));
   } else {
     rows = main_rows(std::move(groups), advice);

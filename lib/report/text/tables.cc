@@ -5,7 +5,9 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <ranges>
+#include <tuple>
 
 #include "base/units.h"
 #include "report/overview.h"
@@ -47,6 +49,20 @@ std::string warnings_section(const std::vector<advice::Warning>& warnings, const
   return text;
 }
 
+std::string short_subject(const model::Finding& finding) {
+  return finding.topic ? model::short_topic_name(finding.subject) : finding.subject;
+}
+
+// Returns one row for the findings that differ from `finding` only in their subject.
+TableRow finding_row(const model::Finding& finding, const std::vector<std::string>& subjects) {
+  const std::string severity(model::name_of(finding.severity));
+  TableRow row{std::string(finding.rule_name()), finding.severity, {subjects.front()}, {severity}, {finding.summary}};
+  if (subjects.size() == 1) return row;
+  row.names.front() += fmt::format(" and {} more", subjects.size() - 1);
+  row.notes.push_back(fmt::format("Also: {}.", fmt::join(subjects | std::views::drop(1), ", ")));
+  return row;
+}
+
 // Lists all findings other than cursor states, most severe first.
 std::string findings_section(const results::Evaluation& evaluation, const TableOptions& options) {
   std::vector<const model::Finding*> findings;
@@ -55,11 +71,13 @@ std::string findings_section(const results::Evaluation& evaluation, const TableO
   }
   if (findings.empty()) return {};
   std::ranges::stable_sort(findings, [](const auto* a, const auto* b) { return advice::is_listed_before(*a, *b); });
+  using Wording = std::tuple<model::RuleId, model::Severity, std::string_view>;
+  std::map<Wording, std::vector<std::string>> subjects;
+  const auto wording_of = [](const model::Finding* one) { return Wording(one->rule, one->severity, one->summary); };
+  for (const model::Finding* finding : findings) subjects[wording_of(finding)].push_back(short_subject(*finding));
   std::vector<TableRow> rows;
   for (const model::Finding* finding : findings) {
-    const std::string severity(model::name_of(finding->severity));
-    rows.push_back(
-        {std::string(finding->rule_name()), finding->severity, {finding->subject}, {severity}, {finding->summary}});
+    if (const auto identical = subjects.extract(wording_of(finding))) rows.push_back(finding_row(*finding, identical.mapped()));
   }
   const TableHeader header{"RULE", {"SUBJECT"}, {"SEVERITY"}};
   return format_heading("Other findings", options) + render_table(header, rows, options.width, options.color);
@@ -68,20 +86,17 @@ std::string findings_section(const results::Evaluation& evaluation, const TableO
 TableRow deleted_cursor_row(const model::RemovedCursor& removed) {
   TableRow row;
   row.head = model::name_of(removed.state);
-  row.names = {removed.cursor, removed.topic};
+  row.names = {removed.cursor, model::short_topic_name(removed.topic)};
   row.values = {bytes_text(removed.pinned_bytes)};
   return row;
 }
 
 std::string deleted_cursors_section(const std::vector<model::RemovedCursor>& removed, const TableOptions& options) {
-  constexpr std::size_t kMaxShown = 3;
   if (removed.empty()) return {};
   std::vector<TableRow> rows;
-  for (const model::RemovedCursor& cursor : removed) {
-    if (options.all || rows.size() < kMaxShown) rows.push_back(deleted_cursor_row(cursor));
-  }
+  std::ranges::transform(removed, std::back_inserter(rows), deleted_cursor_row);
   const TableHeader header{"LAST STATE", {"SUBSCRIPTION", "TOPIC"}, {"PINNED"}};
-  const std::string heading = "Deleted in the last 24 hours: " + counted(removed.size(), "cursor");
+  const std::string heading = "Removed in the last 24 hours: " + counted(removed.size(), "cursor");
   return format_heading(heading, options) + render_table(header, rows, options.width, options.color);
 }
 
@@ -91,7 +106,7 @@ std::string incomplete_data_notice(const model::Snapshot& snapshot, const result
   if (options.interrupted) return "PARTIAL: the scan was interrupted.";
   std::vector<std::string> gaps;
   if (const auto& coverage = evaluation.coverage; coverage.unknown > 0)
-    gaps.push_back(fmt::format("{} of {} not evaluated", coverage.unknown, counted(coverage.listed, "topic")));
+    gaps.push_back(fmt::format("the state of {} of {} is unknown", coverage.unknown, counted(coverage.listed, "topic")));
   if (const auto inconclusive = evaluation.totals().topics.inconclusive)
     gaps.push_back(
         fmt::format("the metadata of {} does not show the backlog", counted(inconclusive, "unloaded topic")));
@@ -101,7 +116,7 @@ std::string incomplete_data_notice(const model::Snapshot& snapshot, const result
   // Count the bookies that did not report their disk usage. If none reported it, the report's headline already says so.
   if (const auto bookies = std::ranges::count_if(evaluation.measured_disks.bookies, lacks_usage);
       bookies > 0 && !evaluation.disks.empty())
-    gaps.push_back(fmt::format("no disk usage from {}", counted(bookies, "bookie")));
+    gaps.push_back(fmt::format("the disk usage of {} is unknown", counted(bookies, "bookie")));
   if (snapshot.omitted_bookies > 0)
     gaps.push_back(fmt::format("clusters[].bookies.urls omits {}", counted(snapshot.omitted_bookies, "bookie")));
   if (gaps.empty() && !options.problems.empty()) gaps.emplace_back("some requests failed");
@@ -159,7 +174,7 @@ std::string render_terminal_report(const advice::Situation& situation, const Tab
   text += usage_section(situation, advice.usage, options);
   text += subscriptions_section(evaluation, advice, options);
   text += options.all ? findings_section(evaluation, options) : warnings_section(advice.warnings, options);
-  text += deleted_cursors_section(evaluation.removed, options);
+  if (options.all) text += deleted_cursors_section(evaluation.removed, options);
   text += format_coverage_and_errors(evaluation, options);
   text += next_steps_text(steps, options);
   const std::size_t hidden = advice.actions.size() - steps.size();

@@ -21,7 +21,7 @@ std::string bars_text(const advice::DiskUsage& usage, const TableOptions& option
   for (const advice::UsageBar& bar : bars)
     label_width = std::max(label_width, descriptor_of(bar.category).label.size());
 
-  std::string text = format_heading(usage.covers_disks ? "Used space" : "Known data", options);
+  std::string text = format_heading(usage.covers_disks ? "Used space" : "Stored data", options);
   for (const advice::UsageBar& bar : bars) {
     const std::string share = advice::share_text(bar.disk_bytes, usage.total_disk_bytes);
     const std::string line = fmt::format("  {:{}} {:>4}", descriptor_of(bar.category).label, label_width, share);
@@ -53,7 +53,7 @@ std::string largest_rows_table(const advice::DiskUsage& usage, const TableOption
   std::vector<TableRow> rows;
   for (const advice::Usage* one : largest) {
     TableRow& row = rows.emplace_back();
-    row.head = descriptor_of(one->cause).step_name;
+    row.head = descriptor_of(category_of(one->cause)).label;
     row.names = {one->object};
     row.values = {advice::share_text(one->size.disk_bytes, usage.total_disk_bytes)};
   }
@@ -72,7 +72,7 @@ std::string storage_ranking_text(std::string_view noun, const std::vector<result
   return text;
 }
 
-// Formats the storage totals and the largest namespaces, topics and owners.
+// Formats the storage totals and the largest namespaces and owners.
 std::string storage_details(const results::Storage& storage, const TableOptions& options) {
   std::string text = "\n";
   if (const std::optional<results::DiskUse>& disks = storage.disks) {
@@ -83,7 +83,6 @@ std::string storage_details(const results::Storage& storage, const TableOptions&
   const results::MeasuredBytes topic_bytes = storage.measured(storage.stored.total());
   text += format_paragraph(fmt::format("Topic data: {}.", topic_bytes.text()), options);
   text += storage_ranking_text("namespaces", storage.namespaces, options);
-  text += storage_ranking_text("topics", storage.largest_topics, options);
   text += storage_ranking_text("owners", storage.owners, options);
   return text;
 }
@@ -97,13 +96,16 @@ std::vector<std::string> caveats_of(const advice::Situation& situation, const Ta
   const results::DiskUse disks = storage.disks.value_or(results::DiskUse{});
   const std::int64_t remainder = disks.remainder_bytes.value_or(disks.used_bytes);
   const std::int64_t outside_topics = remainder + disks.unreferenced_bytes.value_or(0);
-  const bool remainder_matters = options.all || !storage.disks || matters(outside_topics, disks.used_bytes);
+  const bool is_remainder_large = !storage.disks || matters(outside_topics, disks.used_bytes);
+  const bool remainder_matters = options.all || is_remainder_large;
 
   std::vector<std::string> sentences;
   for (const auto& [text, kind] : storage.notes) {
     using enum results::StorageNote::Kind;
-    const bool is_in_headline = kind == kOutage || kind == kScope || (kind == kNoDisks && evaluation.disks.empty());
-    if (!is_in_headline && (kind != kRemainder || remainder_matters)) sentences.push_back(text);
+    const bool is_about_missing_disks = kind == kNoDisks && evaluation.disks.empty();
+    const bool is_in_headline = kind == kOutage || kind == kScope || is_about_missing_disks;
+    const bool is_negligible = kind == kRemainder && !remainder_matters;
+    if (!is_in_headline && !is_negligible) sentences.push_back(text);
   }
   if (matters(storage.stored.estimated, storage.stored.total())) {
     const std::string share = advice::share_text(storage.stored.estimated, storage.stored.total());
