@@ -166,7 +166,7 @@ def findings_table():
     return table_panel(
         "Findings",
         "Warnings and critical findings, up to metrics.max_finding_series per rule. "
-        "Click a rule to read the findings and their remedy.",
+        "Click a rule to read the findings and their next step.",
         columns,
         Query("Findings", aggregate("count", named, ", ".join(columns))),
         sort_label="severity",
@@ -283,7 +283,7 @@ def overview():
             abandoned_subscriptions().data_links(to_namespace),
             suspect_subscriptions().data_links(to_namespace),
             stat_panel(
-                "Unmeasured topics",
+                "Topics of unknown size",
                 "Topics and partitions whose size is entirely or partly unknown, so that the storage panels are too low.",
                 total("namespace_unmeasured_topics"),
                 "locale",
@@ -315,8 +315,8 @@ def overview():
         "Signs of a subscription leak",
         [
             graph_panel(
-                "Oldest cursor age",
-                "Highest age, confirmed or estimated, of any cursor with a finding, for the top ten namespaces. "
+                "Longest inactive cursor",
+                "Longest time, confirmed or estimated, that a cursor with a finding has been inactive, for the top ten namespaces. "
                 "A line that keeps rising indicates a backlog that is not being consumed.",
                 Query("{{pulsar_namespace}}", f"topk(10, {cursor_age})", "s"),
             ),
@@ -334,8 +334,8 @@ def overview():
                 Query("Offloaded", total("namespace_reclaimable_offloaded_bytes", BY_NAMESPACE), "decbytes"),
                 Query("Abandoned", ABANDONED),
                 Query("Suspect", SUSPECT),
-                Query("Oldest cursor", cursor_age, "s"),
-                Query("Oldest backlog", backlog_age, "s"),
+                Query("Inactive for", cursor_age, "s"),
+                Query("Backlog age", backlog_age, "s"),
             )
         ],
         [
@@ -391,11 +391,11 @@ def namespace():
         ],
         [
             table_panel(
-                "Subscriptions by age",
+                "Subscriptions by inactivity",
                 f"{cursor_rows} A cursor age that is not confirmed is an estimate. "
                 "The backlog age is a lower bound on the age of the oldest unacknowledged message.",
                 {"topic": "Topic", "subscription": "Subscription", "state": "State", "confirmed": "Confirmed"},
-                Query("Cursor age", per_cursor("age_seconds", f"{BY_CURSOR}, confirmed"), "s"),
+                Query("Inactive for", per_cursor("age_seconds", f"{BY_CURSOR}, confirmed"), "s"),
                 Query("Backlog age", per_cursor("backlog_age_seconds"), "s"),
                 Query(
                     "Time in state",

@@ -43,18 +43,22 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $value }}
+            {{ if gt $value 1.0 }}{{ $value }} subscriptions{{ with $labels.group }} named '{{ . }}'{{ end }} in {{ $labels.pulsar_namespace }} are
+            {{- else }}{{ with $labels.group }}The subscription '{{ . }}'{{ else }}A subscription{{ end }} in {{ $labels.pulsar_namespace }} is{{ end }}
             {{- if printf `last_over_time(tidemark_group_subscriptions{state="suspect",pulsar_cluster=%q,pulsar_namespace=%q,group=%q,subscription_owner=%q}[5m])`
-            $labels.pulsar_cluster $labels.pulsar_namespace $labels.group $labels.subscription_owner | query }} possibly{{ end }}
-            abandoned subscription{{ if gt $value 1.0 }}s{{ end }}{{ with $labels.group }} named {{ . }}{{ end }} in {{ $labels.pulsar_namespace }}.
+            $labels.pulsar_cluster $labels.pulsar_namespace $labels.group $labels.subscription_owner | query }} suspect.{{ else }} abandoned.{{ end }}
           description: >-
-            No consumer is connected, and no recent use is known. Unsubscribe if the backlog is not needed.
-            {{- with printf `tidemark_group_pinned_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q}` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
+            No consumer is connected.
+            {{- with printf `tidemark_group_backlog_age_seconds{pulsar_cluster=%q,pulsar_namespace=%q,group=%q} >= 1` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
+            The backlog has been unread for at least {{ . | first | value | printf "%.0f" | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }}.{{ end }}
+            {{- with printf `tidemark_group_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q}` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
+            A removal would free {{ if . | first | value }}{{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B{{ else }}no space yet{{ end }}.{{ end }}
+            {{- with printf `tidemark_group_pinned_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q} unless tidemark_group_reclaimable_bytes > 0`
+            $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
             The backlog pins {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B.{{ end }}
-            {{- with printf `tidemark_group_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q} > 0` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
-            Removing the inactive subscriptions would free {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B.{{ end }}
             {{- with printf `tidemark_group_reclaimable_offloaded_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q}` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
             Of that, {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B is in tiered storage.{{ end }}
+            Fix the client, keep the subscription, or agree to its removal.
           # The same for all alerts of a tenant and owner, so it is among the CommonAnnotations of their notification.
           largest_groups: &largest_groups >-
             {{ range $index, $group := printf `sort_desc(topk(5, tidemark_group_pinned_bytes{pulsar_cluster=%q,tenant=%q}
@@ -65,7 +69,7 @@ groups:
           ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&group={{ urlquery $labels.group }}
 
       - alert: TidemarkSubscriptionCountGrowth
-        expr: group without (rule) (object:tidemark_finding:recent{rule="subscription_count_growth"})
+        expr: group without (rule) (object:tidemark_finding:recent{rule="subscription_count_growth", severity!="info"})
         for: 15m # The same as TidemarkSubscriptionAbandoned, so that they share a notification.
         keep_firing_for: 1h # Covers a broker outage. Tidemark itself holds the finding until a cleanup.
         labels:
@@ -73,10 +77,14 @@ groups:
         annotations:
           summary: >-
             {{ if $labels.topic }}The topic {{ $labels.topic }} is too large to track, probably because of leaked subscriptions.
-            {{- else }}Subscriptions{{ with $labels.group }} named {{ . }}{{ end }} are accumulating without a consumer in {{ $labels.pulsar_namespace }}.{{ end }}
+            {{- else }}A client has left subscriptions{{ with $labels.group }} named '{{ . }}'{{ end }} behind in {{ $labels.pulsar_namespace }}.{{ end }}
           description: >-
-            Each one retains every new message. If a client creates one on each start, give it a stable subscription
-            name, or use a reader.
+            Each one retains every new message.
+            {{- with printf `tidemark_group_backlog_age_seconds{pulsar_cluster=%q,pulsar_namespace=%q,group=%q} >= 1` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
+            The oldest backlog has been unread for at least {{ . | first | value | printf "%.0f" | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }}.{{ end }}
+            {{- with printf `tidemark_group_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q} > 0` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
+            A removal would free {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B.{{ end }}
+            Give the client a fixed subscription name, and then remove the leftovers.
           largest_groups: *largest_groups
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#subscription_count_growth
           ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&group={{ urlquery $labels.group }}&state=abandoned,suspect,unused,idle
@@ -155,7 +163,8 @@ groups:
             {{ if eq $labels.rule "expiration_at_risk" }}Subscription {{ $labels.subscription }} on {{ $labels.topic }} may expire while it is still needed.
             {{- else }}Delayed messages for {{ $labels.subscription }} on {{ $labels.topic }} may expire before delivery.{{ end }}
           description: >-
-            {{ if eq $labels.rule "expiration_at_risk" }}Raise the subscription expiration time above 1.5 times the consumer's longest pause.
+            {{ if eq $labels.rule "expiration_at_risk" }}Pulsar ignores tidemark.keep, silences and overrides. Turn off the
+            subscription expiration, or raise its time well above the consumer's longest pause.
             {{- else }}Raise the TTL above the longest delivery delay.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/policies.md#tidemarkmessagesmayexpire
           ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
@@ -206,13 +215,13 @@ groups:
           description: >-
             If the growth continues, bookies become read-only.
             {{- with printf `tidemark_finding{rule="disk_growth_flat_traffic",cause!="",pulsar_cluster=%q}` $labels.pulsar_cluster | query }}
-            Cause: {{ . | first | label "cause" | reReplaceAll "pinned" "abandoned or stuck cursors" }}.{{ end }}
+            Cause: {{ . | first | label "cause" | reReplaceAll "^pinned$" "no consumer, or a stuck cursor" | reReplaceAll "^idle$" "no consumer" }}.{{ end }}
             {{- with printf `topk(1, tidemark_namespace_disk_growth_bytes_per_second{pulsar_cluster=%q} > 0)` $labels.pulsar_cluster | query }}
             The fastest-growing namespace is {{ . | first | label "pulsar_namespace" }}.{{ end }}
           largest_disk_use: &largest_disk_use >-
             {{ with printf `topk(1, tidemark_namespace_storage_bytes{pulsar_cluster=%q})` $labels.pulsar_cluster | query -}}
             Most topic data: {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B
-            in {{ . | first | label "pulsar_namespace" }} (cause: {{ . | first | label "cause" | reReplaceAll "pinned" "abandoned or stuck cursors" }}).
+            in {{ . | first | label "pulsar_namespace" }} (cause: {{ . | first | label "cause" | reReplaceAll "^pinned$" "no consumer, or a stuck cursor" | reReplaceAll "^idle$" "no consumer" }}).
             {{- else }}The size of the topic data is unknown.{{ end }}
             {{- with printf `topk(1, tidemark_largest_backlog_bytes{pulsar_cluster=%q})` $labels.pulsar_cluster | query }}
             Largest backlog: {{ . | first | label "group" }} in {{ . | first | label "pulsar_namespace" }}
@@ -243,7 +252,7 @@ groups:
             Estimated time left: {{ . | first | value | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }}.{{ end }}
             {{- if printf `tidemark_finding{rule="disk_full_forecast",cause="held",pulsar_cluster=%q}
             unless on (pulsar_cluster, severity) tidemark_finding{rule="disk_full_forecast",cause!="held"}` $labels.pulsar_cluster | query }}
-            A page is held for up to a day after its cause has ended, and a warning for up to three days.{{ end }}
+            In case the growth returns, a critical alert stays active for up to a day, and a warning for up to three.{{ end }}
             {{- with printf `topk(1, 100 * tidemark_bookie_dir_usage_ratio{pulsar_cluster=%q})` $labels.pulsar_cluster | query }}
             The fullest disk is at {{ . | first | value | printf "%.0f" }}%
             {{- with . | first | label "bookie" }}{{ if ne . $first }}, on bookie {{ . }}{{ end }}{{ end }}.{{ end }}

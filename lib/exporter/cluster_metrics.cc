@@ -33,9 +33,9 @@ void select_cursors(MetricSource& source, CardinalityLimiter& limiter) {
 // reclaimable and its pinned bytes, because a group that is not abandoned yet has no reclaimable bytes.
 void select_groups(MetricSource& source) {
   const results::Filter filter{.states = model::StateSet::where(model::is_consumerless)};
-  std::vector<std::pair<results::GroupKey, results::PinnedTotals>> groups;
+  std::vector<std::pair<results::GroupKey, GroupValues>> groups;
   for (const auto& [key, group] : results::find_groups(*source.evaluation, {filter}))
-    groups.emplace_back(key, group.pinned);
+    groups.emplace_back(key, GroupValues{group.pinned, group.backlog_age_ms});
   std::ranges::stable_sort(groups, std::greater{}, [](const auto& group) {
     return std::max(group.second.reclaimable_bytes, group.second.pinned_bytes);
   });

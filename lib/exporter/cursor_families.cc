@@ -101,6 +101,10 @@ void export_group_pinned_bytes(Samples& out, const MetricSource& source) {
   for (const auto& [key, group] : source.groups) out.add(group.second, group.first.pinned_bytes);
 }
 
+void export_group_backlog_age(Samples& out, const MetricSource& source) {
+  for (const auto& [key, group] : source.groups) out.add(group.second, seconds(group.first.backlog_age_ms));
+}
+
 LabelSet owned_group_labels(const MetricSource& source, const OwnedGroupKey& key) {
   const auto& [ns, group] = key.group;
   return source.namespace_labels(ns).with("group", group).with("subscription_owner", key.owner);
@@ -163,7 +167,7 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      "Bytes stored after the cursor's mark-delete position. Other cursors may pin the same bytes.",
      export_cursor_field<&model::CursorVerdict::pinned_bytes>},
     {"tidemark_cursor_reclaimable_bytes",
-     "Bytes freed by deleting this abandoned, unused, suspect or idle subscription. Those that must be deleted "
+     "Bytes freed by removing this abandoned, unused, suspect or idle subscription. Those that must be removed "
      "together all report the same bytes.",
      export_cursor_reclaimable_bytes},
     {"tidemark_cursor_reclaimable_offloaded_bytes",
@@ -180,6 +184,9 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_group_pinned_bytes",
      "Lower bound on the bytes that the group's subscriptions without a consumer pin. Each topic counts once.",
      export_group_pinned_bytes},
+    {"tidemark_group_backlog_age_seconds",
+     "Lower bound on the age of the oldest unacknowledged message of the group's subscriptions in its worst state.",
+     export_group_backlog_age},
     {"tidemark_group_reclaimable_bytes",
      "Bytes freed by a cleanup of the group's inactive subscriptions, while other groups remain.",
      export_group_reclaimable_bytes},

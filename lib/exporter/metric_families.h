@@ -62,6 +62,11 @@ struct Samples {
   }
 };
 
+// What is exported about a group of subscriptions.
+struct GroupValues : results::PinnedTotals {
+  std::optional<std::int64_t> backlog_age_ms;
+};
+
 // The input for one cluster's metrics: its last poll result (not owned), and the objects that get their own series.
 struct MetricSource {
   const model::Snapshot* snapshot = nullptr;
@@ -74,7 +79,7 @@ struct MetricSource {
   // objects that `cursors` points to.
   std::vector<std::pair<const model::CursorVerdict*, LabelSet>> cursors;
   std::map<std::string_view, results::TopicPtr> topics;
-  std::map<results::GroupKey, std::pair<results::PinnedTotals, LabelSet>> groups;
+  std::map<results::GroupKey, std::pair<GroupValues, LabelSet>> groups;
   OwnedGroups owned_groups;
   // Number of cursors with a finding that get no series of their own because of metrics.max_cursor_series.
   std::size_t suppressed_cursors = 0;
