@@ -45,7 +45,9 @@ bool is_left_by_restarts(const Usage* row) {
   return detector::naming_of(row->cursors->largest) == detector::Naming::kNewEachStart;
 }
 
-bool is_of_replicas(const Usage* row) { return detector::naming_of(row->cursors->largest) == detector::Naming::kReplica; }
+bool is_of_replicas(const Usage* row) {
+  return detector::naming_of(row->cursors->largest) == detector::Naming::kReplica;
+}
 
 std::size_t count_members(CursorRows rows) {
   std::size_t count = 0;

@@ -41,8 +41,8 @@ bool Dispatch::is_throttled() const { return has_permits && rate_out > 0 && (was
 
 std::string Dispatch::text() const {
   if (!consumers) return {};
-  auto text = fmt::format("Message rates{}: in {:.1f}/s, out {:.1f}/s",
-                          partition.empty() ? "" : " on " + partition, rate_in, rate_out);
+  auto text = fmt::format("Message rates{}: in {:.1f}/s, out {:.1f}/s", partition.empty() ? "" : " on " + partition,
+                          rate_in, rate_out);
   if (!reached_limit.empty()) text += ", dispatch limit " + reached_limit;
   if (unacked_messages > 0) text += fmt::format("; {} unacknowledged", unacked_messages);
   return fmt::format("{}; {}.", text, counted(*consumers, "consumer"));

@@ -55,8 +55,7 @@ std::string missing_disks_line(const model::Snapshot& snapshot) {
   }
   const auto& first = bookies.front();
   if (first.reachable) return fmt::format("Disk usage is unknown: bookie {} does not report it yet.", first.name);
-  if (bookies_may_be_down(snapshot))
-    return "Disk usage is unknown: the bookies are down, or use another HTTP port.";
+  if (bookies_may_be_down(snapshot)) return "Disk usage is unknown: the bookies are down, or use another HTTP port.";
   return fmt::format(
       "Disk usage is unknown: the bookies may be down or out of reach. Run Tidemark in the cluster's network, or "
       "forward their HTTP ports and add --set clusters.0.bookies.urls.0=URL, with urls.1 and so on. The first error: "

@@ -13,8 +13,6 @@ namespace {
 
 using results::DiskForecast;
 
-constexpr double kMinDaysLeft = 14;  // after a step that ends the risk
-
 auto ledger_disks(std::span<const DiskForecast> disks) {
   return disks | std::views::filter([](const DiskForecast& disk) { return !detector::is_index_disk(disk); });
 }
@@ -98,6 +96,7 @@ const model::Finding* full_or_needed_bookie(const results::Evaluation& evaluatio
 }
 
 bool ends_disk_risk(const results::Evaluation& evaluation, std::span<const DiskForecast> disks_after) {
+  constexpr double kMinDaysLeft = 14;
   const auto lacks_size = [](const DiskForecast& disk) { return disk.usage_per_old_byte <= 0; };
   if (ledger_disks(evaluation.disks).empty() || std::ranges::any_of(ledger_disks(evaluation.disks), lacks_size))
     return false;
@@ -111,10 +110,10 @@ bool ends_disk_risk(const results::Evaluation& evaluation, std::span<const DiskF
   return after.room > detector::kAmpleRoom;
 }
 
-bool leaves_no_disk_risk(std::span<const DiskForecast> disks_after) {
-  const auto is_soon = [](const results::Estimate& estimate) { return estimate.days_left < kMinDaysLeft; };
-  const auto may_fill = [&](const DiskForecast& disk) { return std::ranges::any_of(disk.estimates, is_soon); };
-  return std::ranges::none_of(ledger_disks(disks_after), may_fill);
+bool leaves_no_disk_risk(const results::Evaluation& evaluation, std::span<const DiskForecast> disks_after) {
+  if (evaluation.growth.is_incomplete()) return false;
+  return std::ranges::all_of(ledger_disks(disks_after),
+                             [](const DiskForecast& disk) { return disk.estimates.empty(); });
 }
 
 }  // namespace tidemark::advice

@@ -53,8 +53,8 @@ const model::Finding* full_or_needed_bookie(const results::Evaluation& evaluatio
 // the size of a ledger disk is unknown.
 bool ends_disk_risk(const results::Evaluation& evaluation, std::span<const results::DiskForecast> disks_after);
 
-// True if no estimate of `disks_after` fills a ledger disk within 14 days, not even one that assumes that the remaining
-// recent backlogs keep growing.
-bool leaves_no_disk_risk(std::span<const results::DiskForecast> disks_after);
+// True if the growth is known, and no assumption fills a ledger disk of `disks_after` within the forecast's 30 days.
+// That is twice the time of ends_disk_risk(), because a date can be wrong by that factor.
+bool leaves_no_disk_risk(const results::Evaluation& evaluation, std::span<const results::DiskForecast> disks_after);
 
 }  // namespace tidemark::advice

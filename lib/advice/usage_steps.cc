@@ -458,7 +458,7 @@ class StepBuilder {
     if (step.outcome && step.outcome->is_promised()) step.disk_after = disks[urgent_index];
     if (!ends_disk_risk(evaluation_, disks)) return;
     step.benefit = Benefit::kEndsRisk;
-    step.leaves_no_risk = leaves_no_disk_risk(disks);
+    step.leaves_no_risk = leaves_no_disk_risk(evaluation_, disks);
     if (has_full_or_needed_bookie_) step.urgency = Urgency::kBlocksWrites;
   }
 

@@ -103,7 +103,8 @@ CategoryDescriptor descriptor_of(Category category) {
     case Category::kBacklog:
       return {.label = "Backlog", .description = "backlog that is waiting to be consumed"};
     case Category::kKept:
-      return {.label = "Silenced or protected", .description = "held by silenced, protected or overridden subscriptions"};
+      return {.label = "Silenced or protected",
+              .description = "held by silenced, protected or overridden subscriptions"};
     case Category::kRetention:
       return {.label = "Retention", .description = "kept by retention policies"};
     case Category::kFailedOffload:

@@ -252,7 +252,8 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
   out.summary = members_text(group) + ".";
   std::vector<std::string>& details = out.details;
   if (group.min_age >= std::chrono::seconds{1})
-    details.push_back(fmt::format("Inactive for {} {}.", group.estimated ? "about" : "at least", format_duration(*group.min_age)));
+    details.push_back(
+        fmt::format("Inactive for {} {}.", group.estimated ? "about" : "at least", format_duration(*group.min_age)));
   if (group.backlog_age_ms > 0)
     details.push_back(fmt::format("Backlog: at least {} old.", format_duration(Duration{*group.backlog_age_ms})));
   if (group.topics > 1) details.push_back(largest_topics_text(group));
@@ -264,12 +265,13 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
   if (group.frees_bytes) {
     const advice::CursorSet removable = removable_members(evaluation, group);
     const bool is_all = group.listed == 0 || std::cmp_equal(removable.size(), group.members.total());
-    const std::string members =
-        is_all ? "them" : fmt::format("the {} in the default plan", removable.size());
-    details.push_back(fmt::format("Removing {} frees {}.", members, to_text(advice::freed_without(situation, removable))));
+    const std::string members = is_all ? "them" : fmt::format("the {} in the default plan", removable.size());
+    details.push_back(
+        fmt::format("Removing {} frees {}.", members, to_text(advice::freed_without(situation, removable))));
   }
   if (group.overlap) details.push_back(cleanup::overlap_text(*group.overlap));
-  if (std::string expiry = first_expiry_sentence(situation, group); !expiry.empty()) details.push_back(std::move(expiry));
+  if (std::string expiry = first_expiry_sentence(situation, group); !expiry.empty())
+    details.push_back(std::move(expiry));
   add_remedy(situation, group, out);
   if (group.listed > 0 && group.unlisted_idle > 0)
     out.remedy.push_back(fmt::format("This command also selects the {}.", counted(group.unlisted_idle, "idle one")));

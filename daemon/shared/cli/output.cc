@@ -57,7 +57,7 @@ void print_findings(const PrintablePoll& printable, const OutputArguments& outpu
   } else {
     auto options = terminal_options();
     options.all = output.all;
-    // Wrap redirected output too, because people read it in a pod's log. 
+    // Wrap redirected output too, because people read it in a pod's log.
     constexpr std::size_t kRedirectedWidth = 100;
     constexpr std::size_t kRedirectedWidthForAll = 120;
     if (options.width == 0) options.width = output.all ? kRedirectedWidthForAll : kRedirectedWidth;

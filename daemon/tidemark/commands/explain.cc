@@ -14,8 +14,8 @@
 #include "daemon/shared/cli/output.h"
 #include "daemon/shared/cli/selection_options.h"
 #include "daemon/shared/cli/single_scan.h"
-#include "daemon/tidemark/commands/commands.h"
 #include "daemon/shared/monitor/from_settings.h"
+#include "daemon/tidemark/commands/commands.h"
 #include "detector/naming/connected_members.h"
 #include "model/name_glob.h"
 #include "report/explanation.h"
@@ -29,7 +29,8 @@ void print_explanation(model::State state, std::string_view scope, std::string_v
                        const report::Explanation& explanation) {
   const auto width = terminal_options().width;
   const auto print_list = [&](const std::vector<std::string>& sentences) {
-    for (const auto& sentence : sentences) std::cout << report::wrap_with_hanging_indent(report::escape_unprintable(sentence), width, "  ", 4);
+    for (const auto& sentence : sentences)
+      std::cout << report::wrap_with_hanging_indent(report::escape_unprintable(sentence), width, "  ", 4);
   };
   const auto heading = fmt::format("{}: {} [{}]", model::name_of(state), scope, name);
   std::cout << report::escape_unprintable(heading) << "\n"

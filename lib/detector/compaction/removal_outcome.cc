@@ -113,7 +113,8 @@ std::string obstacle_clause(const RemovalOutcome& outcome) {
       return ", but compacting the bookies is not safe yet";
     case Obstacle::kThresholdMaySkip:
       if (!outcome.read_threshold) return ", which may be too little for the bookies to compact";
-      return fmt::format(", which may be too little for the bookies to compact (majorCompactionThreshold={})", *outcome.read_threshold);
+      return fmt::format(", which may be too little for the bookies to compact (majorCompactionThreshold={})",
+                         *outcome.read_threshold);
     case Obstacle::kUsageUnknown:  // Every output has its own line about that.
     case Obstacle::kNone:
       break;

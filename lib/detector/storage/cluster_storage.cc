@@ -120,10 +120,9 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, results::Evaluation& 
   const std::int64_t topic_bytes = evaluation.totals().topics.disk_bytes();
   const bool shows_remainder = snapshot.covers_all_topics() && measured.capacity_bytes > 0;
   if (shows_remainder && bookies_without_deleted_size > 0) {
-    notes.emplace_back(
-        fmt::format("The remainder may include deleted data, because {} not measured it yet.",
-                    counted(bookies_without_deleted_size, "bookie has", "bookies have")),
-        StorageNote::kRemainder);
+    notes.emplace_back(fmt::format("The remainder may include deleted data, because {} not measured it yet.",
+                                   counted(bookies_without_deleted_size, "bookie has", "bookies have")),
+                       StorageNote::kRemainder);
   }
   const auto unexplained = disks.used_bytes - topic_bytes - disks.deleted_bytes.value_or(0);
   const std::int64_t live_on_disks = std::min(rounded(live), disks.used_bytes);
@@ -172,7 +171,8 @@ void break_down_disk_usage(const model::Snapshot& snapshot, results::Evaluation&
     reason = "these results cover only part of the cluster's topics";
   }
   if (reason) {
-    storage.notes.emplace_back(fmt::format("The shares cover only the topics, not the whole disks: {}.", *reason), StorageNote::kNoDisks);
+    storage.notes.emplace_back(fmt::format("The shares cover only the topics, not the whole disks: {}.", *reason),
+                               StorageNote::kNoDisks);
   } else {
     storage.disks = disk_use(snapshot, evaluation);
   }

@@ -77,7 +77,8 @@ std::string findings_section(const results::Evaluation& evaluation, const TableO
   for (const model::Finding* finding : findings) subjects[wording_of(finding)].push_back(short_subject(*finding));
   std::vector<TableRow> rows;
   for (const model::Finding* finding : findings) {
-    if (const auto identical = subjects.extract(wording_of(finding))) rows.push_back(finding_row(*finding, identical.mapped()));
+    if (const auto identical = subjects.extract(wording_of(finding)))
+      rows.push_back(finding_row(*finding, identical.mapped()));
   }
   const TableHeader header{"RULE", {"SUBJECT"}, {"SEVERITY"}};
   return format_heading("Other findings", options) + render_table(header, rows, options.width, options.color);
@@ -106,7 +107,8 @@ std::string incomplete_data_notice(const model::Snapshot& snapshot, const result
   if (options.interrupted) return "PARTIAL: the scan was interrupted.";
   std::vector<std::string> gaps;
   if (const auto& coverage = evaluation.coverage; coverage.unknown > 0)
-    gaps.push_back(fmt::format("the state of {} of {} is unknown", coverage.unknown, counted(coverage.listed, "topic")));
+    gaps.push_back(
+        fmt::format("the state of {} of {} is unknown", coverage.unknown, counted(coverage.listed, "topic")));
   if (const auto inconclusive = evaluation.totals().topics.inconclusive)
     gaps.push_back(
         fmt::format("the metadata of {} does not show the backlog", counted(inconclusive, "unloaded topic")));

@@ -55,8 +55,8 @@ void check(const TopicContext& c, RuleOutput& out) {
     } else {
       describe_kept_subscription(reason, finding);
     }
-    finding.summary +=
-        fmt::format(" The expiration time is {}. {}", format_duration(policy->expire), expiry_sentence(predicted, "it"));
+    finding.summary += fmt::format(" The expiration time is {}. {}", format_duration(policy->expire),
+                                   expiry_sentence(predicted, "it"));
     const auto setting = model::effective_expiration_minutes(c.snapshot, c.topic);
     finding.details.emplace_back("expiration_minutes", *setting.value);
     finding.details.emplace_back("expiration_source", std::string(model::name_of(setting.source)));

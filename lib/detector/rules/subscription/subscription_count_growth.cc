@@ -159,10 +159,11 @@ void name_group(const std::string& pattern, std::optional<std::int64_t> connecte
   finding.details.emplace_back("connected", value_or_null(connected));
 }
 
-// Adds a finding if a client has left the subscriptions in `members` behind. `pattern` is their common name pattern, or empty
-// if their names are unrelated.
+// Adds a finding if a client has left the subscriptions in `members` behind. `pattern` is their common name pattern, or
+// empty if their names are unrelated.
 void check_accumulating_subscriptions(const ClusterContext& c, const std::string& ns, const std::string& pattern,
-                                      const LeftoverSubscriptions& members, ConnectedMembers& connected, RuleOutput& out) {
+                                      const LeftoverSubscriptions& members, ConnectedMembers& connected,
+                                      RuleOutput& out) {
   const auto window = c.thresholds.growth_window;
   const TimeMs now = c.snapshot.at_ms;
   if (!is_steady_leak(members, c.thresholds, now) && !is_large_leak(members, c.thresholds, now)) return;
@@ -176,8 +177,9 @@ void check_accumulating_subscriptions(const ClusterContext& c, const std::string
   finding.summary = fmt::format("{} subscriptions {} were left behind; the newest was created {} ago.", members.size(),
                                 pattern.empty() ? "with unrelated names" : "named " + pattern,
                                 format_duration(Duration{*elapsed_ms(newest.created_ms, now)}));
-  finding.details = {
-      {"count", std::ssize(members)}, {"generations", std::ssize(generations)}, {"newest_created_ms", newest.created_ms}};
+  finding.details = {{"count", std::ssize(members)},
+                     {"generations", std::ssize(generations)},
+                     {"newest_created_ms", newest.created_ms}};
   if (!finding.owner.empty()) finding.details.emplace_back("owner", finding.owner);
   if (pattern.empty()) return;
   std::set<std::string_view> topics;
@@ -217,7 +219,8 @@ LeftoverSubscriptions find_unrelated_leftovers(const ClusterContext& c, const Le
 void check_cleaned_topics(const ClusterContext& c, ConnectedMembers& connected, RuleOutput& out) {
   using NamespaceAndGroup = std::pair<std::string, std::string>;
   std::set<std::string_view> cleaned;
-  for (const model::RemovedCursor& removed : c.evaluation.removed) cleaned.insert(model::without_partition(removed.topic));
+  for (const model::RemovedCursor& removed : c.evaluation.removed)
+    cleaned.insert(model::without_partition(removed.topic));
   std::map<NamespaceAndGroup, std::set<std::string_view>> topics_by_group;
   for (const std::string_view topic : cleaned) {
     for (const std::string& group : connected.leaking_groups_on(topic))
@@ -281,11 +284,11 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .checks_scalable_topics = true,
     .description =
-        "A client has replaced its subscriptions again and again, and left the old ones behind, or a topic has too many "
+        "A client has replaced its subscriptions again and again, and left the old ones behind, or a topic has too "
+        "many "
         "to track. For a day after a cleanup, the finding stays as `info` if the client still has generated names.",
     .needs = "One poll.",
-    .remedy =
-        "Make sure that the client uses a fixed subscription name or a reader. Then remove the leftovers.",
+    .remedy = "Make sure that the client uses a fixed subscription name or a reader. Then remove the leftovers.",
     .check_topic = check_untracked_topic,
     .check_cluster = check,
 };

@@ -111,7 +111,8 @@ extern constexpr Rule kRule{
     .reads_internal_stats = true,
     .description = "An inactive topic has only abandoned or unused subscriptions.",
     .needs = "One poll if timestamps prove the inactivity, otherwise detect.abandoned_after.",
-    .remedy = "If the topic is no longer needed, remove the subscriptions, and delete the topic if the broker keeps it.",
+    .remedy =
+        "If the topic is no longer needed, remove the subscriptions, and delete the topic if the broker keeps it.",
     .check_topic = check,
 };
 

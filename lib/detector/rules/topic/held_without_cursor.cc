@@ -38,21 +38,33 @@ constexpr Cause kRolloverOverdue{
 constexpr Cause kTerminated{kOpenLedger.kind, Severity::kInfo,
                             "of acknowledged data remains in the last ledger, which a terminated topic never closes.",
                             model::Cause::kOpenLedger};
-constexpr Cause kRetention{model::FindingCause::kRetention, Severity::kInfo,
-                           "of acknowledged data is kept by the retention policy.", {}, "Ask the owner whether the retention is needed. A lower one deletes messages for good."};
+constexpr Cause kRetention{model::FindingCause::kRetention,
+                           Severity::kInfo,
+                           "of acknowledged data is kept by the retention policy.",
+                           {},
+                           "Ask the owner whether the retention is needed. A lower one deletes messages for good."};
 constexpr Cause kCompacted{model::FindingCause::kCompacted, Severity::kInfo,
                            "is in the compacted ledger, which keeps the latest message of every key.",
                            model::Cause::kCompacted};
 constexpr Cause kCursorAtLedgerEnd{
-    model::FindingCause::kBoundary, Severity::kInfo,
-    "remains until the next publish because a cursor is on the last entry of a closed ledger.", {}, "No action is needed."};
-constexpr Cause kReader{model::FindingCause::kReader, Severity::kWarning,
-                        "is pinned by a slow reader. On this Pulsar version, readers prevent ledger deletion.", {}, "Close the slow reader, or let it catch up."};
+    model::FindingCause::kBoundary,
+    Severity::kInfo,
+    "remains until the next publish because a cursor is on the last entry of a closed ledger.",
+    {},
+    "No action is needed."};
+constexpr Cause kReader{model::FindingCause::kReader,
+                        Severity::kWarning,
+                        "is pinned by a slow reader. On this Pulsar version, readers prevent ledger deletion.",
+                        {},
+                        "Close the slow reader, or let it catch up."};
 constexpr Cause kUnloaded{model::FindingCause::kUnloaded, Severity::kWarning,
                           "of acknowledged data remains because brokers do not trim unloaded topics.",
                           model::Cause::kAwaitingTrim};
-constexpr Cause kPendingTrim{model::FindingCause::kPendingTrim, Severity::kInfo,
-                             "was released recently and will be deleted at the next retention check.", {}, "No action is needed."};
+constexpr Cause kPendingTrim{model::FindingCause::kPendingTrim,
+                             Severity::kInfo,
+                             "was released recently and will be deleted at the next retention check.",
+                             {},
+                             "No action is needed."};
 
 bool reaches_held_min_bytes(std::int64_t bytes, const Thresholds& thresholds) {
   return bytes >= std::max<std::int64_t>(1, thresholds.held_min_bytes);
@@ -251,7 +263,7 @@ void check_partitioned_topics(const ClusterContext& c, RuleOutput& out) {
                                     format_bytes(bytes), cause.text);
       finding.cause = cause.kind;
       finding.stored_as = cause.stored_as;
-  finding.remedy = cause.remedy;
+      finding.remedy = cause.remedy;
       finding.bytes = bytes;
       finding.details = {{"cause", name_of(finding.cause)},
                          {"bytes", bytes},

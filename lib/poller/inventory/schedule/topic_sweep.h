@@ -16,7 +16,8 @@ class TopicSweep {
   explicit TopicSweep(ClusterState& state) : state_(state) {}
 
   // Refills the queue for a new poll: first the topics that were never read, then the rest, resuming where the previous
-  // poll stopped. Topics that are due for a warning take every second place. If broker stats are available, no sweep is needed and the queue is left empty.
+  // poll stopped. Topics that are due for a warning take every second place. If broker stats are available, no sweep is
+  // needed and the queue is left empty.
   void rebuild();
   // Removes the next topic. Requires a queue that is not empty.
   const TopicRecord& next();
