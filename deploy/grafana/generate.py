@@ -31,7 +31,7 @@ STORAGE_CAUSES = {
 # The causes that a table column adds up. One column for each cause would not fit on a laptop's screen.
 STORAGE_COLUMNS = {
     **{cause: cause for cause in ("pinned", "idle", "lagging", "replication", "retention")},
-    "other": "open_ledger|partial_ledger|awaiting_trim|compacted",
+    "acknowledged": "open_ledger|partial_ledger|awaiting_trim|compacted",
     "unknown": "unknown",
 }
 GROWTH_CAUSES = {
@@ -137,7 +137,7 @@ def storage_table(title, description, label, column, select):
         Query(name, summed(f'cause=~"{causes}"') + f" or 0 * {summed()}", "decbytes")
         for name, causes in STORAGE_COLUMNS.items()
     ]
-    description += " The column other has acknowledged data in open, partly needed, untrimmed or compacted ledgers."
+    description += " The column acknowledged has the data in open, partly needed, untrimmed or compacted ledgers."
     return table_panel(title, description, {label: column}, Query("Total", summed(), "decbytes"), *columns)
 
 

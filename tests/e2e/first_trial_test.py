@@ -72,7 +72,7 @@ def test_trial_script_shows_the_alert(url):
     debian_only("prometheus")
     with Daemon(url, detect__abandoned_after=f"{THRESHOLD_SECONDS}s") as daemon:
         result = run(daemon.address, program=ROOT / "deploy/try_alert.sh", timeout=300)
-    assert result.code == 0 and "1 abandoned subscription named forgotten in public/default." in result.out, result
+    assert result.code == 0 and "The subscription 'forgotten' in public/default is abandoned." in result.out, result
 
 
 def test_short_threshold_leads_to_a_removal(url, tmp_path):

@@ -49,7 +49,10 @@ def assert_storage(view, storage):
             (cause,): size for cause, size in storage["by_cause"].items() if size
         }
         assert view.value(f"{dashboard}/Reclaimable storage") == storage["reclaimable_bytes"]
-    assert view.value("overview/Unmeasured topics") == storage["unmeasured_topics"] + storage["unmeasured_last_ledgers"]
+    assert (
+        view.value("overview/Topics of unknown size")
+        == storage["unmeasured_topics"] + storage["unmeasured_last_ledgers"]
+    )
     for panel, shares in (
         ("overview/Topic data by namespace", storage["namespaces"]),
         ("overview/Topic data by owner", storage["owners"]),
@@ -64,7 +67,7 @@ def assert_storage(view, storage):
         }
         other_causes = storage["by_cause"].keys() - shown.keys()
         for row in sizes.values():
-            row["other"] = sum(row[cause] for cause in other_causes)
+            row["acknowledged"] = sum(row[cause] for cause in other_causes)
         assert shown == {title: {name: row[title] for name, row in sizes.items()} for title in titles.values()}
 
 

@@ -782,7 +782,7 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
         BOOKIE | {"rule": "disk_full_forecast"},
     )
     group_page = "subscriptions?cluster=prod&namespace=shop%2Feu&group=pod-%2A"
-    advice = "No consumer is connected, and no recent use is known. Unsubscribe if the backlog is not needed."
+    choices = "Fix the client, keep the subscription, or agree to its removal."
     cursor_page = "subscription?cluster=prod&topic=persistent%3A%2F%2Fshop%2Feu%2Forders&subscription=billing"
     check(
         tmp_path,
@@ -790,6 +790,7 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
             constant("tidemark_group_subscriptions", 143, state="abandoned", **GROUP),
             constant("tidemark_group_reclaimable_bytes", 314572800, **GROUP),
             constant("tidemark_group_pinned_bytes", 4 * 10**8, **GROUP),
+            constant("tidemark_group_backlog_age_seconds", 30.5 * 86400 + 70, **GROUP),
             *(
                 item
                 for name, owner in [("small", {}), ("foreign", {"subscription_owner": "other"})]
@@ -815,8 +816,9 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
                 "TidemarkSubscriptionAbandoned",
                 GROUP,
                 group_page,
-                summary="143 abandoned subscriptions named pod-* in shop/eu.",
-                description=f"{advice} The backlog pins 400 MB. Removing the inactive subscriptions would free 315 MB.",
+                summary="143 subscriptions named 'pod-*' in shop/eu are abandoned.",
+                description="No consumer is connected. The backlog has been unread for at least 30d 12h. "
+                f"A removal would free 315 MB. {choices}",
                 largest_groups="pod-* in shop/eu (400 MB), small in shop/eu (2 kB)",
             ),
             notification(
@@ -854,9 +856,27 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
                 "TidemarkSubscriptionAbandoned",
                 GROUP,
                 group_page,
-                summary="1 possibly abandoned subscription named pod-* in shop/eu.",
-                description=advice,
+                summary="The subscription 'pod-*' in shop/eu is suspect.",
+                description=f"No consumer is connected. {choices}",
                 largest_groups="",
+            )
+        ],
+    )
+    check(
+        tmp_path,
+        [
+            constant("tidemark_group_subscriptions", 1, state="abandoned", **GROUP),
+            constant("tidemark_group_reclaimable_bytes", 0, **GROUP),
+            constant("tidemark_group_pinned_bytes", 4 * 10**8, **GROUP),
+        ],
+        [
+            notification(
+                "TidemarkSubscriptionAbandoned",
+                GROUP,
+                group_page,
+                summary="The subscription 'pod-*' in shop/eu is abandoned.",
+                description=f"No consumer is connected. A removal would free no space yet. The backlog pins 400 MB. {choices}",
+                largest_groups="pod-* in shop/eu (400 MB)",
             )
         ],
     )
@@ -964,13 +984,13 @@ def test_disk_page_keeps_its_text_while_the_daemon_restarts(tmp_path):
             "TidemarkSubscriptionAbandoned",
             "abandoned group while the pod moves",
             41,
-            "15 abandoned subscriptions named pod-* in shop/eu.",
+            "15 subscriptions named 'pod-*' in shop/eu are abandoned.",
         ),
         (
             "TidemarkSubscriptionAbandoned",
             "suspects become abandoned",
             21,
-            "3 possibly abandoned subscriptions named pod-* in shop/eu.",
+            "3 subscriptions named 'pod-*' in shop/eu are suspect.",
         ),
     ],
 )
@@ -981,7 +1001,7 @@ def test_summary_names_the_setting_the_target_or_the_count(tmp_path, alert, scen
 @pytest.mark.parametrize(
     "cause, rate, expected",
     [
-        ("pinned", 10000, "Cause: abandoned or stuck cursors. The fastest-growing namespace is shop/eu."),
+        ("pinned", 10000, "Cause: no consumer, or a stuck cursor. The fastest-growing namespace is shop/eu."),
         ("unexplained", 0, "Cause: unexplained."),
     ],
 )

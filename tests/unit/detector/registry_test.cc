@@ -52,7 +52,7 @@ Each cursor has the first state in this table whose condition holds. States with
   for (const auto* rule : rules) {
     page << "\n### `" << name_of(rule->id) << "`\n\n"
          << rule->description << "\n\n- Scope: " << name_of(rule->level) << "\n- Severity: " << name_of(rule->severity)
-         << "\n- Needs: " << rule->needs << "\n- Remedy: " << rule->remedy << "\n";
+         << "\n- Needs: " << rule->needs << "\n- Next step: " << rule->remedy << "\n";
   }
   testing::check_generated_file("docs/reference/rules.md", page.str());
 }

@@ -1,4 +1,5 @@
 #include "unit/builders/cluster_builder.h"
+#include "unit/builders/selectors.h"
 
 namespace expiration_at_risk_test {
 
@@ -41,9 +42,12 @@ TEST_CASE("expiration_at_risk fires if a subscription could expire before its pe
     CHECK(detail_of<std::int64_t>(found[0], "longest_pause_seconds") == 3 * kDay / 1000);
     CHECK(detail_of<std::int64_t>(found[0], "latest_return_seconds") == 4.5 * kDay / 1000);
     CHECK(found[0].summary ==
-          "The consumer's longest pause was 3d (4d 12h with a 50% margin). The subscription expires after 4d.");
+          "Its consumer has paused for 3d, and may return as late as 4d 12h. The expiration time is 4d. "
+          "The broker can expire it on " +
+              format_iso8601(kStart + 13 * kDay).substr(0, 10) + " at " + format_iso8601(kStart).substr(11, 5) +
+              " UTC.");
     CHECK(detail_of<std::int64_t>(found[0], "expiration_minutes") == 4 * 1440);
-    CHECK(detail_of<std::int64_t>(found[0], "expires_ms") == kStart + 13 * kDay + kHour);
+    CHECK(detail_of<std::int64_t>(found[0], "expires_ms") == kStart + 13 * kDay);
   }
   SECTION("the consumer is no longer expected") { CHECK(cluster.findings_on_day(14).empty()); }
   SECTION("expiration is long enough") {
@@ -81,8 +85,49 @@ TEST_CASE("expiration_at_risk fires if a subscription could expire before its pe
   }
   SECTION("the topic is unloaded") {
     cluster.topic.loaded = model::Loaded::kNo;
-    CHECK(cluster.findings_on_day(11).empty());
+    CHECK(cluster.findings_on_day(11).size() == 1);
   }
+}
+
+TEST_CASE("expiration_at_risk warns in one poll about a subscription that Tidemark would keep") {
+  ClusterBuilder cluster;
+  cluster.ns.expiration_minutes = 4 * 1440;
+  model::CursorView& cursor = cluster.add_cursor({.name = "close", .flow_ms = kStart - 3 * kDay});
+  const auto allow_pause = [&](std::chrono::days pause) {
+    cluster.thresholds.overrides = {{.selector = by_subscription("close"), .abandoned_after = pause}};
+  };
+  std::string_view reason;
+  SECTION("an unmarked subscription") {}
+  SECTION("the property") {
+    cursor.properties["tidemark.keep"] = "monthly";
+    reason = "silenced";
+    SECTION("with a backlog") {}
+    SECTION("without a backlog") { cursor.mark_delete = kCaughtUp; }
+    SECTION("with a consumer") { cursor.consumers = 1, reason = {}; }
+    SECTION("replicated") { cursor.replicated = true, reason = {}; }
+    SECTION("without an expiration") { cluster.ns.expiration_minutes = 0, reason = {}; }
+  }
+  SECTION("a silence") {
+    cluster.thresholds.silences = {{.selector = by_subscription("close"), .silence = {.reason = "monthly"}}};
+    reason = "silenced";
+  }
+  SECTION("a dead-letter topic") {
+    cluster.topic.name += "-billing-DLQ";
+    reason = "protected";
+  }
+  SECTION("an override") {
+    allow_pause(std::chrono::days{35});
+    reason = "overridden";
+    SECTION("that is longer than the expiration time") {}
+    SECTION("that ends before the expiration time") { cluster.ns.expiration_minutes = 60 * 1440, reason = {}; }
+  }
+
+  const auto found = findings_of(cluster.poll(kStart), kRule);
+  REQUIRE(found.size() == (reason.empty() ? 0U : 1U));
+  if (reason.empty()) return;
+  CHECK(found[0].severity == model::Severity::kWarning);
+  CHECK(detail_of<std::string_view>(found[0], "kept_because") == reason);
+  CHECK(detail_of<std::int64_t>(found[0], "expires_ms") == kStart + kDay);
 }
 
 }  // namespace expiration_at_risk_test

@@ -193,6 +193,59 @@ TEST_CASE("subscription_count_growth keeps firing between rollouts, and resolves
   CHECK(cluster.findings(kStart + 14 * kDay + kMinute).empty());
 }
 
+TEST_CASE("subscription_count_growth says that leftovers accumulate only while the client has generated names") {
+  const auto pod = [](std::size_t index) { return "web-7d9f8c6b5d-x" + std::to_string(2222 + 1111 * (2 + index)); };
+  LeakingClients cluster;
+  for (std::size_t i = 1; i < kWeekly.size(); ++i)
+    cluster.add_inactive_subscription(pod(i - 1), kWeekly[i - 1], kWeekly[i] - 0.01);
+  const std::string facts = "6 subscriptions named web-* were left behind; the newest was created 10d ago. ";
+
+  SECTION("the client is fixed") {
+    cluster.add_cursor({.name = "web", .mark_delete = kCaughtUp, .consumers = 3});
+    const auto found = cluster.findings();
+    REQUIRE(found.size() == 1);
+    CHECK(found[0].summary == facts + "No connected consumer has such a name.");
+    CHECK(detail_of<std::int64_t>(found[0], "newest_created_ms") == days_ago(10));
+    CHECK(detail_of<std::int64_t>(found[0], "connected") == 0);
+    std::erase_if(cluster.topic.cursors, [](const auto& cursor) { return cursor.consumers == 0; });
+    CHECK(cluster.findings(kStart + kMinute).empty());
+  }
+  SECTION("the client is not fixed") {
+    cluster.add_cursor({.name = "web-7d9f8c6b5d-zzzzz", .mark_delete = kCaughtUp, .consumers = 1});
+    auto found = cluster.findings();
+    REQUIRE(found.size() == 1);
+    CHECK(found[0].summary == facts + "1 connected consumer still has such a name, so leftovers keep accumulating.");
+
+    std::erase_if(cluster.topic.cursors, [](const auto& cursor) { return cursor.consumers == 0; });
+    found = cluster.findings(kStart + kMinute);
+    REQUIRE(found.size() == 1);
+    CHECK(found[0].severity == model::Severity::kInfo);
+    CHECK(found[0].group == "web-*");
+    CHECK(detail_of<std::int64_t>(found[0], "connected") == 1);
+  }
+}
+
+TEST_CASE("subscription_count_growth counts a leftover that is newer than the topic's metadata") {
+  LeakingClients cluster;
+  cluster.roll_out_days_ago(kWeekly);
+  cluster.topic.internal_info_at_ms = kStart;
+  cluster.poll(kStart);
+  cluster.add_cursor({.name = "worker-99", .mark_delete = {101, 19}}).backlog_entries = 100;
+  const auto found = cluster.findings(kStart + kMinute);
+  REQUIRE(found.size() == 1);
+  CHECK(detail_of<std::int64_t>(found[0], "count") == 13);
+  CHECK(detail_of<std::int64_t>(found[0], "newest_created_ms") == kStart + kMinute);
+}
+
+TEST_CASE("subscription_count_growth reports a scalable topic that is too large to track") {
+  LeakingClients cluster;
+  cluster.topic.scalable = true;
+  cluster.topic.untracked_subscriptions = 5000;
+  const auto found = cluster.findings();
+  REQUIRE(found.size() == 1);
+  CHECK(found[0].cause == model::FindingCause::kUntracked);
+}
+
 // Four subscriptions are too few for a finding, so the result depends on whether worker-99 counts as the fifth.
 TEST_CASE("subscription_count_growth does not count a job within its usual pause") {
   const bool comes_back = GENERATE(false, true);

@@ -42,6 +42,19 @@ std::string ranking_of(const std::vector<CursorVerdict>& cursors) {
 
 }  // namespace
 
+TEST_CASE("a group's ages are those of the members that have its state") {
+  auto abandoned = leftover("a", "g", /*passed_bytes=*/0);
+  abandoned.backlog_age_ms = 10 * kDay;
+  auto young = idle(leftover(GENERATE("0", "z"), "g", /*passed_bytes=*/0));
+  young.age.since_ms = kNow - 16 * kHour;
+  young.backlog_age_ms = 20 * kDay;
+  const auto evaluation =
+      build(young.cursor < abandoned.cursor ? std::vector{young, abandoned} : std::vector{abandoned, young});
+  const results::Group group = find_groups(evaluation, {}).begin()->second;
+  CHECK(group.min_age == Duration{9 * kDay});
+  CHECK(group.backlog_age_ms == 10 * kDay);
+}
+
 // "g=900+h=1000" means that removing group g frees 900 bytes, and removing it together with h frees 1000.
 TEST_CASE("removing a subscription group frees the ledgers before the slowest remaining cursor") {
   CHECK(ranking_of({leftover("a", "g", /*passed_bytes=*/0), leftover("b", "g", /*passed_bytes=*/100)}) == "g=1000");

@@ -328,6 +328,22 @@ TEST_CASE("an unchanged backlog is inspected after 1, 2, 4, 6 and 6 hours") {
   CHECK(entry.schedule.interval == Duration{kHour});
 }
 
+TEST_CASE("a topic with a warning about a subscription is inspected within each topology interval") {
+  const inventory::IntervalsByTopic intervals(inventory::Options{});
+  history::TopicRecord entry;
+  entry.has_subscription_warning = GENERATE(false, true);
+  std::vector<int> minutes;
+  for (int minute = 0; minute < 30; ++minute) {
+    const TimeMs now = kStart + minute * kMinute;
+    entry.ingest_broker_stats(topic_with({.backlog = 100, .consumers = 0}), "broker-0:8080", now);
+    inventory::schedule_after_broker_stats(entry, /*force=*/false, now, intervals.for_topic(entry));
+    if (!entry.schedule.due_ms) continue;
+    minutes.push_back(minute);
+    inventory::schedule_after_inspection(entry, now, intervals.for_topic(entry));
+  }
+  CHECK(minutes == (entry.has_subscription_warning ? std::vector{0, 9, 18, 27} : std::vector{0}));
+}
+
 TEST_CASE("refresh intervals shrink with the thresholds but never exceed their defaults") {
   const inventory::RefreshIntervals short_windows(/*abandoned_after=*/std::chrono::hours{8},
                                                   /*stuck_after=*/std::chrono::minutes{3});
