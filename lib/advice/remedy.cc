@@ -135,13 +135,13 @@ Remedy remedy_for(const Situation& situation, const results::Group& group) {
       row.problem() == Cause::kLeak || row.problem() == Cause::kIdle || row.problem() == Cause::kJustUsed;
   if (!lacks_consumer) return remedy_for(situation, row);
   Remedy remedy = removal_remedy(situation, std::array{&row});
-  if (row.problem() == Cause::kJustUsed) remedy.reason = "A plan skips it for an hour, because it was just used.";
+  if (row.cursors->may_be_reconnecting) remedy.reason = "The plan waits an hour, in case a consumer is reconnecting.";
   return remedy;
 }
 
 std::vector<std::string> explain_remedy(const Remedy& remedy, const results::Subscription& worst) {
   if (remedy.effect == Effect::kRemoves) return choices_of_owner(remedy, worst);
-  if (worst.silence) return {"Ask the owner whether the backlog is still needed."};
+  if (is_silenced_or_protected(worst)) return {"Ask the owner whether the backlog is still needed."};
   std::vector<std::string> sentences{remedy.instruction};
   for (const std::string_view sentence : {std::string_view(remedy.reason), remedy.loses, remedy.details}) {
     if (!sentence.empty()) sentences.emplace_back(sentence);

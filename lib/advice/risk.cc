@@ -111,7 +111,9 @@ bool ends_disk_risk(const results::Evaluation& evaluation, std::span<const DiskF
 }
 
 bool leaves_no_disk_risk(const results::Evaluation& evaluation, std::span<const DiskForecast> disks_after) {
-  if (evaluation.growth.is_incomplete()) return false;
+  // A recent backlog is extrapolated only a short way, and one scan cannot tell which of several is a leak.
+  const bool has_conditional_date = std::ranges::any_of(evaluation.disks, &DiskForecast::is_conditional);
+  if (has_conditional_date || evaluation.growth.is_incomplete()) return false;
   return std::ranges::all_of(ledger_disks(disks_after),
                              [](const DiskForecast& disk) { return disk.estimates.empty(); });
 }

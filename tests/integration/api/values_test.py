@@ -271,16 +271,14 @@ def test_subscription_endpoint_gives_a_summary_evidence_and_a_remedy(api):
     explanation = details["explanation"]
     assert explanation["summary"].startswith("Inactive for at least ")
     assert {
-        "No consumer is connected.",
-        "The backlog has 180 entries.",
-        "It keeps 36.0 kB from being deleted.",
-        "Removing it frees nothing while 1 other cursor needs the same ledger. Removing all of them frees 20.0 kB.",
+        "Owner: team-web.",
+        "Backlog: 180 entries, at least 38d old.",
+        "A removal frees no space yet, because 1 other cursor needs the same ledger.",
         "On this topic, up to 40.0 kB is reclaimable.",
     } <= set(explanation["evidence"])
-    assert explanation["remedy"][1] == "Contact the owner, team-web."
-    assert "one shared subscription name" in explanation["remedy"][-1]
+    assert explanation["remedy"][0].startswith("Give the client a fixed subscription name.")
     unjudged = api.get("subscription", topic=topic_name("orders"), subscription="live")["explanation"]
-    assert unjudged["commands"] == [] and "Current message rates: in " in unjudged["remedy"][0]
+    assert unjudged["commands"] == [] and any("Message rates: in " in line for line in unjudged["evidence"])
     assert [
         api.get("subscription", topic=topic_name(local), subscription="old")["partition"]
         for local in ("parts", "parts-partition-0")
@@ -293,14 +291,15 @@ def test_subscription_endpoint_gives_a_summary_evidence_and_a_remedy(api):
         (
             topic_name("parts-partition-0-DLQ"),
             "hold",
-            "it is protected: the subscription keeps the failed messages of a dead-letter or retry topic.",
+            "Protected: the subscription keeps the failed messages of a dead-letter or retry topic.",
         ),
-        (topic_name("audit", "acme/books"), "yearly", 'Its finding is silenced with the reason "read once a year".'),
+        (topic_name("audit", "acme/books"), "yearly", "Silenced: read once a year."),
     ],
 )
-def test_remedy_says_why_a_subscription_is_kept(api, topic, name, reason):
+def test_explanation_says_why_a_subscription_is_kept(api, topic, name, reason):
     explanation = api.get("subscription", topic=topic, subscription=name)["explanation"]
-    assert explanation["remedy"][0].startswith(f"Keep '{name}'") and reason in explanation["remedy"][-1]
+    assert explanation["summary"].endswith(reason)
+    assert explanation["remedy"] == ["Ask the owner whether the backlog is still needed."]
     assert explanation["commands"] == []
 
 
@@ -435,7 +434,7 @@ def test_explain_prints_the_explanation_of_the_api(cluster):
     timeless = [
         sentence for sentence in explanation["evidence"] if " ago" not in sentence and "at least" not in sentence
     ]
-    assert len(timeless) >= 5
+    assert len(timeless) == 4
     for sentence in timeless + explanation["remedy"]:
         assert sentence in " ".join(result.out.split())
     assert (

@@ -87,7 +87,8 @@ def test_step_for_retained_data_suggests_reading_the_policy_and_says_where_it_is
             broker.configuration = {"defaultRetentionTimeInMinutes": "-1", "defaultRetentionSizeInMB": "-1"}
         first = actions_of(*target)[0]
     assert first["command"] == f"pulsar-admin topicPolicies get-retention --applied {archive.name}"
-    assert f"(unlimited time, unlimited size, set on the {level}). That data is 40.0 GB, or 100% of" in first["summary"]
+    assert f"(unlimited time, unlimited size, set on the {level}). This step concerns 100% of" in first["summary"]
+    assert "(40.0 GB)." in first["summary"]
     assert (first["held_bytes"], first["frees_bytes"]) == (2 * (ARCHIVE_BYTES + DAYS * Topic.SIZE * HEADER_BYTES), None)
 
 
@@ -317,7 +318,8 @@ def test_removal_that_frees_enough_space_is_recommended_before_larger_retained_d
         88, archive, DailyTopic("orders", stopped("export", days=20), gb=0.9), compaction_threshold=0.8
     )
     assert (first["cause"], second["cause"]) == ("no_consumer", "retention")
-    assert first["essential"] and not second["essential"]
+    # The retained data still fills the disk within 30 days, so its step stays on the screen.
+    assert first["essential"] and second["essential"]
 
 
 def test_large_idle_backlog_is_the_first_step_despite_a_small_abandoned_one_of_the_same_name():
@@ -367,18 +369,18 @@ def test_scan_suggests_one_action_for_many_small_groups_of_idle_subscriptions():
 @pytest.mark.parametrize(
     "url, words",
     [
-        (refusing_url, "every bookie refused the connection"),
-        (lambda: "http://bookie.invalid:8000", "cannot resolve host"),
+        (refusing_url, "the bookies are down, or use another HTTP port"),
+        (lambda: "http://bookie.invalid:8000", "may be down or out of reach.*cannot resolve host"),
     ],
 )
 def test_headline_reports_the_backlog_and_then_the_error_if_no_bookie_is_reachable(url, words):
     with Broker([DailyTopic("orders", stopped("export", days=20))]) as broker:
         headline = headline_of(run("scan", broker.url, *options({"clusters.0.bookies.urls.0": url()})).out)
     assert re.match(
-        r"100% of the known data is held by subscriptions without a consumer. Removing them would free 40.0 GB",
+        r"100% of the stored data is held by subscriptions without a consumer. Removing them would free 40.0 GB",
         headline,
     ), headline
-    assert words in headline and "may be down" in headline
+    assert re.search(words, headline)
 
 
 def test_scan_and_overview_give_the_size_of_a_removal_as_pulsar_counts_it():
@@ -523,7 +525,7 @@ def test_only_explain_offers_to_remove_a_subscription_that_was_just_used():
     with cluster([AgedTopic("orders", Subscription("export", backlog=120, idle_days=0.001))], 93) as (_, target):
         screen, explanation = run("scan", *target).out, run("explain", "acme/shop/orders", "export", *target).out
     assert "tidemark explain" in screen and "tidemark plan" not in screen
-    assert "tidemark plan" in explanation and "may only be reconnecting" in explanation
+    assert "tidemark plan" in explanation and "in case a consumer is reconnecting" in explanation
 
 
 @pytest.mark.parametrize("entry_log_gb, is_refused", [(0.001, False), (20, True)])

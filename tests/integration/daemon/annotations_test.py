@@ -87,7 +87,7 @@ class Annotations(unittest.TestCase):
         self.assertIn("abandoned (silenced)", table.out)
         self.assertIn(
             f"Silenced until {NEXT_YEAR}: read once a year. Details: owner team-audit",
-            self.scan(annotations(), "--all").out,
+            " ".join(self.scan(annotations(), "--all").out.split()),
         )
 
     def test_findings_are_warnings_without_a_silence(self):

@@ -53,7 +53,7 @@ def test_unread_backlog_is_unknown_growth_and_the_first_step_names_its_topic():
         broker.override(".*/orders/internalStats", status=500)
         result = run("scan", *target(broker, bookies))
     assert result.code == 4, result
-    assert "There is no forecast." in headline_of(result.out)
+    assert "It is unknown when it will be full." in headline_of(result.out)
     assert result.next_command().startswith("tidemark check")
     assert "The largest topic that could not be read is acme/shop/orders." in result.out
 
@@ -101,7 +101,10 @@ def test_read_only_bookie_with_ample_space_needs_neither_a_page_nor_more_space(u
     "threshold, promise",
     [
         ("0.8", "would leave the disk about 52% full, and would free 16.0 GB."),
-        ("0.5", "would free 16.0 GB, which may stay on the disks with majorCompactionThreshold=0.5."),
+        (
+            "0.5",
+            "would free 16.0 GB, which may be too little for the bookies to compact (majorCompactionThreshold=0.5).",
+        ),
         (None, "would leave the disk about 52% full, and would free 16.0 GB."),
     ],
 )

@@ -159,7 +159,7 @@ class Replay(unittest.TestCase):
         heads = re.findall(r"(?m)^Poll of \d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$", result.out)
         self.assertEqual(len(heads), len(self.times), result)
         self.assertRegex(
-            result.out, f"\n\n{heads[1]}\n[0-9]+% of the known data is held by subscriptions without a consumer"
+            result.out, f"\n\n{heads[1]}\n[0-9]+% of the stored data is held by subscriptions without a consumer"
         )
 
     def test_each_option_is_rejected_for_the_prometheus_format(self):

@@ -110,7 +110,7 @@ def test_commands_read_the_consumer_from_the_state_file(leak, broker, tmp_path):
     config = ["--config", leak.config]
     assert shown(cursor(run("scan", *config, "--format", "json").json())["last_consumer"]) == SHOWN
     explanation = " ".join(run("explain", topic_name("orders"), "index", *config).out.split())
-    assert TEXT in explanation and "Contact the owner, team-search." in explanation
+    assert TEXT in explanation and "Owner: team-search." in explanation
     assert shown(run("plan", *config, "--format", "json").json()["remove"][0]["last_consumer"]) == SHOWN
     cleanup = Cleanup(broker, tmp_path)
     run("plan", *config, "--out", cleanup.file)

@@ -246,16 +246,18 @@ def test_table_has_the_expected_counts_sizes_and_row_order(cluster, command):
     assert f"This removal would free {size(reclaimable(CURSORS))}." in text
     old = sum("live" in subscriptions for subscriptions in CLUSTER.values())  # Their backlogs are in old ledgers.
     assert (
-        f"{states['abandoned']} abandoned, {states['idle']} idle, {states['ok'] - old} ok, {old} with a backlog to check."
+        f"{states['abandoned']} abandoned, {states['idle']} idle, {states['ok'] - old} ok, {old} with an old backlog."
         in text
     )
     storage, _, subscriptions = text.partition("\nSubscriptions")
-    shares = re.findall(r"^\w+  .*  (\d+)%$", storage, re.M)
+    shares = re.findall(r"^\w[\w ]*  .*  (\d+)%$", storage, re.M)
     assert sum(map(int, shares)) == pytest.approx(100, abs=len(shares) / 2), storage
     held = held_bytes_by(lambda cursor: GROUP if cursor.name in WEB else cursor.name)
     topic_bytes = 2 * LEDGER_BYTES * len(by_partition(CURSORS))
     expected_shares = {name: 100 * size / topic_bytes for name, size in held.items() if name not in ("live", "billing")}
-    shown_shares = {name: int(percent) for name, percent in re.findall(r"^\w+ +'(\S+)' .*  (\d+)%$", storage, re.M)}
+    shown_shares = {
+        name: int(percent) for name, percent in re.findall(r"^\w[\w ]* +'(\S+)' .*  (\d+)%$", storage, re.M)
+    }
     assert shown_shares == pytest.approx(expected_shares, abs=1), storage
     lines = subscriptions.splitlines()
     rows = [
@@ -274,7 +276,7 @@ def test_table_has_the_expected_counts_sizes_and_row_order(cluster, command):
     suffix = {SILENCED: " (silenced)", PROTECTED: " (protected)"}
     assert sorted(pick(cells, 2, 1, 0, -4, -2, -1) for cells, _ in rows) == sorted(
         (
-            topic,
+            topic.removeprefix("persistent://"),
             name,
             row.state + suffix.get(name, ""),
             str(row.backlog),
@@ -284,7 +286,7 @@ def test_table_has_the_expected_counts_sizes_and_row_order(cluster, command):
         for (topic, name), row in UNGROUPED.items()
     )
     assert {pick(cells, 2, 1): pins(below) for cells, below in rows} == {
-        key: [size(row.pinned)] for key, row in UNGROUPED.items()
+        (topic.removeprefix("persistent://"), name): [size(row.pinned)] for (topic, name), row in UNGROUPED.items()
     }
 
 

@@ -7,7 +7,7 @@ import time
 import pytest
 
 from support.daily_topic import DailyTopic
-from support.fake_broker import BROKER_STATS, DAY, NAMESPACE, TOPOLOGY, Broker, Subscription
+from support.fake_broker import DAY, NAMESPACE, TOPOLOGY, Broker, Subscription
 from support.program import Daemon, run
 
 KEEP = {"tidemark.keep": "monthly"}
@@ -45,12 +45,9 @@ def test_one_scan_warns_of_a_kept_subscription_that_will_expire_and_explain_give
     assert len(dates) == 1 and dates[0] in near_tomorrow, explanation
 
 
-@pytest.mark.parametrize("has_broker_stats", [True, False])
-def test_daemon_notices_the_property_within_a_topology_interval(has_broker_stats):
+def test_daemon_notices_the_property_within_a_topology_interval():
     old = gone("old")
     with Broker([DailyTopic("orders", old)]) as broker:
-        if not has_broker_stats:
-            broker.override(BROKER_STATS, status=403)
         with Daemon(broker.url, defaults={}, poll__interval="250ms", poll__topology_interval="2s") as daemon:
 
             def severity():

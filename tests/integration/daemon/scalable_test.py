@@ -423,7 +423,9 @@ def test_topic_of_an_unknown_domain_is_counted_named_and_recorded(broker, tmp_pa
     for filter in ([], ["--namespace", "acme/shop"]):
         result = run("scan", broker.url, "--strict", *filter)
         assert (
-            result.code == 4 and "1 of 2 topics not evaluated" in result.out and "queue://acme/shop/jobs" in result.out
+            result.code == 4
+            and "the state of 1 of 2 topics is unknown" in result.out
+            and "queue://acme/shop/jobs" in result.out
         ), result
     assert "queue://acme/shop/jobs" in run("check", broker.url).out
     assert scan(broker.url, "--strict", "--topic", CLICKS).code == 0

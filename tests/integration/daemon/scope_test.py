@@ -16,7 +16,7 @@ SCOPES = {  # the settings of the cluster, and what the instance says that it le
     "namespace list": ({"namespaces.exclude.0": "acme/billing"}, "Left out by clusters[].namespaces: acme/billing."),
     "tenant": ({"tenant": "acme"}, "Topics outside the tenant acme are left out."),
 }
-ALL_CLEAR = re.compile("urgent|have no warning")
+ALL_CLEAR = re.compile("urgent|has a warning")
 
 
 @pytest.fixture

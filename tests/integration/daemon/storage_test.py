@@ -98,7 +98,7 @@ def test_an_unloaded_leak_is_ranked_by_its_closed_ledgers():
         broker.loaded = ["small"]
         text = run("scan", broker.url, "--abandoned-after", "90d").out
         assert re.search(r"PINNED\n.* export .* >= 38.0 kB", text), text
-        assert re.search(r"Next steps?\n +(1\. )?Ask the owner whether the consumer of 'export'", text), text
+        assert re.search(r"Next steps?\n +(1\. )?Ask the owner whether 'export'", text), text
 
 
 def test_scan_and_explain_say_if_retention_would_keep_the_backlog_after_a_removal():
@@ -171,7 +171,7 @@ def test_only_cleanly_unloaded_topics_are_evaluated_if_empty_broker_stats_cannot
         for result in scan(broker.url), run("replay", recording, "--format", "json"):
             assert states(result.json()) == {("orders", "gone"): "abandoned", ("busy", "live"): "unknown"}
         headline = run("scan", broker.url).out.partition("\n\n")[0].replace("\n", " ")
-        assert "Incomplete: 1 of 2 topics not evaluated; no complete statistics from 1 broker" in headline
+        assert "Incomplete: the state of 1 of 2 topics is unknown; no complete statistics from 1 broker" in headline
 
 
 def test_a_scan_waits_for_the_stats_of_a_restarted_broker():
@@ -197,9 +197,9 @@ def test_the_table_fits_on_one_screen():
         text = on_terminal(*arguments, NO_COLOR="1")
         lines = text.splitlines()
         assert len(lines) <= 30 and max(map(len, lines)) <= 80, text
-        assert text.startswith("62% of the known data is held by subscriptions without a consumer."), text
+        assert text.startswith("62% of the stored data is held by subscriptions without a consumer."), text
         assert re.search(rf"PINNED\nidle +{names[-1]} .* 27.8 kB\n", text), text
-        assert re.search(r"Ask the owner whether the consumer of 'export-.* and 29 more", " ".join(text.split())), text
+        assert re.search(r"Ask the owner whether 'export-.* and 29 more", " ".join(text.split())), text
         assert "\x1b" not in text and "\x1b[1m" in on_terminal(*arguments)
         everything = run(*arguments, "--all").out
         assert all(f" {name} " in everything for name in names)

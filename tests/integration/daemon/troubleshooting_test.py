@@ -112,7 +112,7 @@ def unreachable_bookie(broker, folder):
     return scan(broker.url, "--set", f"clusters.0.bookies.urls.0={refusing_url()}")
 
 
-@prints("so a disk may")
+@prints("The growth rate is unknown")
 def disk_with_other_data(broker, folder):
     with Bookie(80) as bookie:
         return scan(broker.url, "--set", f"clusters.0.bookies.urls.0={bookie.url}")

@@ -85,7 +85,8 @@ TEST_CASE("a removal names only the first of its obstacles") {
     CHECK(outcome.freed.bytes == 10 * kGb);
     CHECK(sentence_of(outcome) == "It would free 10.0 GB" + clause);
   };
-  check_outcome(Obstacle::kThresholdMaySkip, ", which may stay on the disks with majorCompactionThreshold=0.5.");
+  check_outcome(Obstacle::kThresholdMaySkip,
+                ", which may be too little for the bookies to compact (majorCompactionThreshold=0.5).");
 
   bookies[0].dir_usage_ratio["_a"] = 0.999;
   check_outcome(Obstacle::kCompactionUnsafe, ", but compacting the bookies is not safe yet.");

@@ -177,7 +177,7 @@ TEST_CASE("used disk space is all copies of the topic data and its entry headers
     cluster.add_bookie({.usage = 0.1, .capacity_bytes = 100'000});
     const auto storage = cluster.poll(kStart).storage;
     CHECK((storage.disks.value().remainder_bytes == 22'000 && storage.disks.value().deleted_is_estimate));
-    CHECK(mentions(storage, "1 of 3 bookies"));
+    CHECK(mentions(storage, "1 bookie has not measured it"));
   }
 }
 
@@ -263,7 +263,7 @@ TEST_CASE("disk usage is not broken down if topics or bookie data are missing, a
   }
   SECTION("no disk size") {
     bookie.capacity_bytes.reset();
-    reason = "no disk size";
+    reason = "to report its disk size";
   }
   SECTION("no write quorum") {
     cluster.ns.write_quorum.reset();

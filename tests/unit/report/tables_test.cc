@@ -46,18 +46,18 @@ std::string table_of(const results::Evaluation& evaluation,
 TEST_CASE("the table shows groups, subscriptions, other findings and coverage") {
   const auto text = table_of(report_samples::evaluation());
   CHECK(text.starts_with("Disk 81% full on bookie-0:8000"));
-  CHECK(contains(
-      text,
-      "Incomplete: 2 of 7 topics not evaluated; no complete statistics from 1 broker; no disk usage from 1 bookie.\n"));
+  CHECK(contains(text,
+                 "Incomplete: the state of 2 of 7 topics is unknown; no complete statistics from 1 broker; the disk "
+                 "usage of 1 bookie is unknown.\n"));
   CHECK(contains(text, "Subscriptions: 6 abandoned, 1 idle, 1 unused, 1 unknown; internal cursors: 1 rewound."));
-  const auto group = line_with(text, {"worker-*", "persistent://acme/orders"});
+  const auto group = line_with(text, {"worker-*", "acme/orders (2 topics)"});
   for (const auto* cell : {"abandoned", " 9d ", "3.0 kB", "900 B"}) {
     INFO(group);
     CHECK(contains(group, cell));
   }
   CHECK(contains(text, "3 abandoned, 1 unused on 2 topics"));
   CHECK_FALSE(contains(text, "worker-1"));  // Group members have no rows of their own.
-  const auto billing = line_with(text, {"persistent://acme/orders/events ", "billing"});
+  const auto billing = line_with(text, {" acme/orders/events ", "billing"});
   for (const auto* cell : {"abandoned", " 9d ", " 84 ", "5.0 kB", "4.0 kB"}) {
     INFO(billing);
     CHECK(contains(billing, cell));
@@ -160,7 +160,7 @@ TEST_CASE("color adds only escape sequences to the text") {
 TEST_CASE("the table for a cluster without known disks does not say that nothing is urgent") {
   const auto text = table_of({}, {});
   CHECK(contains(text, "Subscriptions: none seen."));
-  CHECK(contains(text, "The topics and subscriptions that were read have no warning."));
+  CHECK(contains(text, "No topic or subscription has a warning."));
   CHECK_FALSE(contains(text, "urgent"));
   CHECK(contains(table_of({}), "Evaluated 0 of 0 topics and partitions; 0 unknown."));
 }
@@ -207,7 +207,8 @@ TEST_CASE("the short report describes each other warning once, and leaves out th
       "Other warnings\n  topic-5: It has the cause reader.\n  topic-9 (and 2 similar): It has the cause unloaded.\n"));
   CHECK_FALSE(contains(text, "held_without_cursor"));
   CHECK_FALSE(contains(text, "boundary"));
-  CHECK(contains(table_of(evaluation), "topic-1 "));
+  CHECK(contains(table_of(evaluation), "topic-9 and 2 more"));
+  CHECK(contains(table_of(evaluation), "Also: topic-2, topic-1."));
   CHECK(contains(table_of(evaluation), "boundary"));
 }
 

@@ -56,7 +56,7 @@ def test_every_output_has_the_size_of_the_whole_group(cleanup, broker, unloaded,
     size = f"{gigabytes}.0 GB"
     assert scan_rows(broker) == [("web-*", size), ("debug", "0 B")]
     assert sizes(plan) == [("web-*", gigabytes * GB), ("debug", 0)]
-    assert f"3 members in the default plan frees {size}" in unwrapped(output(broker, "explain", NAMESPACE, "web-*"))
+    assert f"Removing them frees {size}" in unwrapped(output(broker, "explain", NAMESPACE, "web-*"))
     assert [
         value
         for name, labels, value in parse_metrics(output(broker, "scan", "--format", "prometheus"))

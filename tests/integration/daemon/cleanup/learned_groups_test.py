@@ -57,8 +57,11 @@ def test_leak_is_one_row_one_finding_and_one_question(cleanup, broker):
         DatedTopic("orders", *leaked, Lived(random_name(), 20), Lived("sub_payments", 60), live()), approve=False
     )
     assert [(group["group"], group["connected"]) for group in plan["remove"]] == [(GROUP, 1)]
-    assert "fixed name" in plan["remove"][0]["prevention"] and "used one after another" in plan["remove"][0]["risks"][0]
-    assert "fixed name" in unwrapped(run("explain", NAMESPACE, GROUP, broker.url, *options(FAST)).out)
+    assert (
+        "fixed subscription name" in plan["remove"][0]["prevention"]
+        and "used one after another" in plan["remove"][0]["risks"][0]
+    )
+    assert "fixed subscription name" in unwrapped(run("explain", NAMESPACE, GROUP, broker.url, *options(FAST)).out)
     findings = run("scan", broker.url, "--format", "json", *options(FAST)).json()["findings"]
     assert [row["evidence"]["group"] for row in findings if row["rule"] == "subscription_count_growth"] == [GROUP]
 

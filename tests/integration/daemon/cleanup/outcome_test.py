@@ -56,7 +56,11 @@ def outcomes_before_each_question(cleanup, answers):
     "threshold, gb_per_day, expected",
     [
         ("0.8", 2, " would leave the disk about 8% full, and would free 40.0 GB."),
-        ("0.5", 1, " would free 20.0 GB, which may stay on the disks with majorCompactionThreshold=0.5."),
+        (
+            "0.5",
+            1,
+            " would free 20.0 GB, which may be too little for the bookies to compact (majorCompactionThreshold=0.5).",
+        ),
         (None, 0.4, " would free 8.0 GB, which may be too little for the bookies to compact."),
     ],
     ids=["a promise", "a threshold that was read", "a threshold that is unknown"],

@@ -248,6 +248,23 @@ def test_proxy_mode_reads_every_topic_over_several_polls_and_reports_a_later_out
     wait_until(lambda: daemon.total("tidemark_up") == 0, "the outage is reported")
 
 
+def test_proxy_mode_reads_a_topic_with_a_warning_out_of_turn(broker, serve):
+    broker.topics = [Topic(f"t{i:02}", Subscription("live", consumers=1)) for i in range(30)]
+    broker.topics.append(Topic("orders", Subscription("gone", backlog=120, idle_days=30)))
+    restrict(broker, "proxy")
+    daemon = serve(
+        broker.url, poll__interval="100ms", poll__topology_interval="200ms", poll__topic_requests_per_second="30"
+    )
+    daemon.wait_states(gone="abandoned")
+
+    def reads(topic):
+        return len(broker.requests_to(topic_path(topic, "stats")))
+
+    before = reads("orders"), reads("t15")
+    wait_until(lambda: reads("t15") >= before[1] + 2, "the other topics are still read in rotation")
+    assert reads("orders") >= before[0] + 4
+
+
 def test_live_topic_that_starts_to_look_unloaded_is_still_read(broker, serve):
     restrict(broker, "proxy")
     daemon = serve(broker.url)

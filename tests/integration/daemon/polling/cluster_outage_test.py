@@ -202,7 +202,7 @@ def test_unreadable_topic_is_reported_as_not_read_rather_than_empty_or_missing(b
         and "remainder" not in table
         and "#if-topics-cannot-be-read" in table
     )
-    assert (f"500, {NO_BOOKIES}\n" in run("scan", *cluster, "--all").out) == ("body" in fault)
+    assert (f"500, {NO_BOOKIES} " in " ".join(run("scan", *cluster, "--all").out.split())) == ("body" in fault)
     for result in run("explain", "acme/shop/orders", "gone", *cluster), run("plan", *cluster, "--subscription", "gone"):
         assert result.code == 3 and "bookies are read-only" in result.err and "no subscription" not in result.err, (
             result

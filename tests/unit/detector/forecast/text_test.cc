@@ -9,7 +9,7 @@ TEST_CASE("if other files use most of a disk, the text keeps the doubt and drops
   cluster.topics = {{.stored_days = 1, .backlog_days = {}, .set_policies = retention({.days = 1})}};
   const auto evaluation = cluster.scan();
   CHECK(detector::outlook_text(cluster.snapshot, evaluation, evaluation.disks.at(0)) ==
-        "There is no forecast. The growth rate is unknown for 97% of the stored data, so a disk may still fill.");
+        "It is unknown when it will be full. The growth rate is unknown for 97% of the stored data.");
 }
 
 TEST_CASE("if a topic's growth is unknown, a distant disk-full date is omitted and a near one gets a caveat") {

@@ -20,6 +20,7 @@ struct PeriodicConsumer : ClusterBuilder {
     cursor = &add_cursor({.name = "sub", .mark_delete = {102, 9}});
     for (int day = 0; day <= 9; day += 3) {
       cursor->consumers = 1;
+      cursor->flow_ms = kStart + day * kDay;
       poll(kStart + day * kDay);
       cursor->consumers = 0;
       poll(kStart + day * kDay + kHour);

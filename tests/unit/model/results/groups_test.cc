@@ -106,7 +106,7 @@ TEST_CASE("a group counts each subscription and each topic once") {
   cursors[3].silence = model::Silence{.reason = "kept"};
   cursors[3].pinned_bytes = 5000;
   cursors[4].protection = model::Protection::kDeadLetter;
-  cursors[4].age.evidence_kind = model::EvidenceKind::kBounded;
+  cursors[0].age.evidence_kind = model::EvidenceKind::kBounded;
   const auto evaluation = build(cursors);
 
   const auto groups = find_groups(evaluation, {});
