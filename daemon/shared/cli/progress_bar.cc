@@ -1,15 +1,13 @@
 #include "daemon/shared/cli/progress_bar.h"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
 #include <iostream>
 
-#include "base/log.h"
 #include "base/units.h"
-#include "daemon/shared/cli/output.h"
+#include "daemon/shared/cli/progress_line.h"
 #include "poller/collect/limits.h"
 #include "report/text/display_text.h"
 
@@ -25,11 +23,8 @@ Duration steady_time() { return collect::steady_now().time_since_epoch(); }
 }  // namespace
 
 void ProgressBar::show() {
-  if (isatty(STDERR_FILENO) == 0 || log::debug_enabled()) return;
-  visible_ = true;
-  // A line that reaches the last column would wrap, and could then not be overwritten.
-  const auto width = terminal_width(STDERR_FILENO) - 1;
-  std::cerr << "\r" + report::shorten(line(width), width) + "\x1b[K" << std::flush;
+  if (!can_show_progress()) return;
+  show_progress_line(line());
   timer_.expires_after(kRedrawInterval);
   timer_.async_wait([this](const boost::system::error_code& cancelled) {
     if (!cancelled) show();
@@ -38,8 +33,7 @@ void ProgressBar::show() {
 
 void ProgressBar::hide() {
   timer_.cancel();
-  if (visible_) std::cerr << "\r\x1b[K" << std::flush;
-  visible_ = false;
+  erase_progress_line();
 }
 
 void ProgressBar::on_request_start(pulsar::Endpoint endpoint, const std::string& name) {
@@ -53,8 +47,9 @@ void ProgressBar::on_request_end(pulsar::Endpoint endpoint, const std::string& n
 
 void ProgressBar::on_waiting_for_stats(const std::string& broker, Duration limit) {
   if (limit.count() <= 0) return;
-  std::cerr << fmt::format("{}tidemark: broker {} has not published its statistics yet; waiting up to {}\n",
-                           visible_ ? "\r\x1b[K" : "", report::escape_unprintable(broker),
+  erase_progress_line();
+  std::cerr << fmt::format("tidemark: broker {} has not published its statistics yet; waiting up to {}\n",
+                           report::escape_unprintable(broker),
                            format_duration(std::chrono::ceil<std::chrono::seconds>(limit)));
 }
 
@@ -75,7 +70,7 @@ std::optional<double> ProgressBar::completed_share() const {
   return lowest;
 }
 
-std::string ProgressBar::line(std::size_t width) const {
+std::string ProgressBar::line() const {
   const auto now = steady_time();
   const auto fraction = completed_share();
   const auto percent = static_cast<std::size_t>(100 * fraction.value_or(0));
@@ -86,8 +81,7 @@ std::string ProgressBar::line(std::size_t width) const {
   }
   if (!fraction) return labels_.before;
   if (percent == 100) return labels_.after;
-  const auto cells = std::min<std::size_t>(40, width / 3);
-  return fmt::format("{} [{:-<{}}] {:2}%", labels_.during, std::string(cells * percent / 100, '#'), cells, percent);
+  return progress_bar_text(labels_.during, percent);
 }
 
 }  // namespace tidemark::daemon

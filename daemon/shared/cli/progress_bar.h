@@ -51,14 +51,12 @@ class ProgressBar : public collect::Observer {
 
   // The completed share of the queue that is furthest behind, from 0 to 1. Empty until there are items.
   std::optional<double> completed_share() const;
-  // Formats the progress line for a terminal of `width` columns.
-  std::string line(std::size_t width) const;
+  std::string line() const;
 
   boost::asio::steady_timer timer_;
   ProgressLabels labels_;
   std::map<std::string, QueueProgress> queues_;  // By queue name.
   std::vector<PendingRequest> pending_;          // Oldest first.
-  bool visible_ = false;
 };
 
 }  // namespace tidemark::daemon
