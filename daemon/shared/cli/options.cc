@@ -211,7 +211,7 @@ Result<config::Settings> load_settings(const ConfigArguments& common, bool need_
     errors.add(common.config.empty() ? error : config::with_file_locations(error, common.config));
   };
   if (auto done = config::validate(settings, errors); !done) add(done.error());
-  if (need_cluster) validate_shards(settings, common, errors, add);
+  if (need_cluster && !common.is_for_other_host) validate_shards(settings, common, errors, add);
   if (!errors.empty()) return errors.all();
   log::set_level(settings.log.level);
   return settings;

@@ -34,6 +34,7 @@ struct ConfigArguments {
   std::string url;
   std::string cluster;  // Selects a configured cluster by name or URL.
   CredentialArguments credentials = {};
+  bool is_for_other_host = false;  // The settings are only validated, so this host's name selects no shard.
 
   // True if --set, or an option such as --state, assigns a configuration key whose name contains `part`.
   bool overrides_config_key(std::string_view part) const;

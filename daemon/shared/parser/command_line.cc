@@ -270,6 +270,8 @@ void add_options(CLI::App& command, CheckArguments& check) {
   add_url_argument(command, check.common);
   add_tenant_option(command, check.common.tenant);
   add_prometheus_option(command, check.common);
+  command.add_flag("--offline", check.offline, "Only validate the configuration, without the cluster or secret files")
+      ->excludes("--client-conf");
 }
 
 void add_options(CLI::App& command, PlanArguments& plan) {
@@ -413,7 +415,8 @@ A GLOB skips a subscription that may be in use, such as a job between two runs.
 To select it anyway, pass one --topic and its exact name.)");
   add(app.get_subcommand("check"), R"(
   tidemark check http://localhost:8080
-  tidemark check --config tidemark.yml)");
+  tidemark check --config tidemark.yml
+  tidemark check --config tidemark.yml --offline)");
   add(app.get_subcommand("record"), R"(
   tidemark record http://localhost:8080 --out cluster.ndjson
 

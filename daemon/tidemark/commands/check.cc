@@ -18,6 +18,7 @@
 #include "daemon/shared/cli/run_blocking.h"
 #include "daemon/shared/monitor/access_text.h"
 #include "daemon/shared/monitor/cluster_monitor.h"
+#include "daemon/shared/monitor/from_settings.h"
 #include "daemon/tidemark/commands/commands.h"
 #include "daemon/tidemark/commands/unmatched_selectors.h"
 #include "daemon/tidemark/server/web_config_watcher.h"
@@ -42,7 +43,7 @@ constexpr std::array<EndpointInfo, 17> kEndpoints{{
      "the default retention, TTL and subscription expiration are unknown"},
     {Endpoint::kClusters, "cluster list", "the cluster's name is taken from the URL"},
     {Endpoint::kBrokers, "broker list", "only the broker in the URL is monitored"},
-    {Endpoint::kBrokerStats, "broker stats", "consumers are unknown, so no subscription can be evaluated"},
+    {Endpoint::kBrokerStats, "broker stats", "consumers are unknown, so the state of every subscription is unknown"},
     {Endpoint::kTenants, "tenant list", "unloaded topics are not found"},
     {Endpoint::kNamespaces, "namespace list", "unloaded topics are not found"},
     {Endpoint::kPolicies, "namespace policies", "retention is unknown, so reclaimable bytes are not reported"},
@@ -165,10 +166,10 @@ void print_first_denial(const PollResult& result, const EndpointObserver& observ
 void print_prometheus_check(const ClusterMonitor& monitor, const PollResult& result, int& failures) {
   if (const auto problem = result.problems.find(kPrometheusHistoryProblem); problem != result.problems.end()) {
     ++failures;
-    std::cout << fmt::format("  FAIL  {:<30} {}\n        impact: idle times and trends are not read from Prometheus\n",
+    std::cout << fmt::format("  FAIL  {:<30} {}\n        impact: inactivity and trends are not read from Prometheus\n",
                              "Prometheus history", problem->second);
   } else if (const auto cursors = monitor.cursor_count_in_prometheus()) {
-    std::cout << fmt::format("  ok    Prometheus history of {}\n", counted(*cursors, "cursor"));
+    std::cout << fmt::format("  ok    Tidemark's own metrics in Prometheus: {}\n", counted(*cursors, "cursor"));
     const auto labels = monitor.broker_metric_labels();
     std::cout << (labels.empty() ? "  -     Prometheus has no broker metrics for this cluster\n"
                                  : fmt::format("  ok    broker metrics in Prometheus: {{{}}}\n", labels));
@@ -186,8 +187,8 @@ void print_bookies(const config::Cluster& cluster, const PollResult& result, int
       std::cout << fmt::format("  FAIL  bookie {}: {}\n", bookie.name, problem);
     } else {
       std::cout << fmt::format(
-          "  -     bookie {}: {}; set bookies.urls or bookies.metrics_port if its metrics are elsewhere\n", bookie.name,
-          problem);
+          "  -     bookie {}: {}; set bookies.urls or bookies.metrics_port if its HTTP port is elsewhere\n",
+          bookie.name, problem);
     }
   }
   const auto problem = result.problems.find(kUnmonitoredBookiesProblem);
@@ -292,9 +293,21 @@ Result<int> check_cluster(const config::Settings& settings, const config::Cluste
   return failures > 0 || !lists_endpoints ? kFindings : kClean;
 }
 
+// Validates the configuration without a request, and without opening the files that it names.
+int check_offline(ConfigArguments arguments) {
+  arguments.is_for_other_host = true;
+  const Result<config::Settings> settings = load_settings(arguments);
+  if (!settings) return fail(settings.error());
+  const auto patterns = detector::Patterns::compile(thresholds_from_settings(*settings));
+  if (!patterns) return fail(patterns.error());
+  std::cout << "configuration ok; the cluster and the files that the configuration names were not checked\n";
+  return kClean;
+}
+
 }  // namespace
 
 int run(const CheckArguments& arguments) {
+  if (arguments.offline) return check_offline(with_default_config(arguments.common));
   auto settings = load_settings(with_default_config(arguments.common));
   if (!settings) return fail(settings.error());
   if (const auto& path = settings->web.config_file; !path.empty()) {

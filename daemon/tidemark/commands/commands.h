@@ -41,6 +41,7 @@ int run(const ExplainArguments& arguments);
 
 struct CheckArguments {
   ConfigArguments common;
+  bool offline = false;
 };
 int run(const CheckArguments& arguments);
 

@@ -161,7 +161,7 @@ class FromPrometheus(unittest.TestCase):
     def test_check_counts_the_exported_ages(self):
         result = run("check", self.broker.url, "--set", f"restore.prometheus_url={self.prometheus.url}")
         self.assertEqual(result.code, 0, result)
-        self.assertIn("ok    Prometheus history of 2 cursors", result.out)
+        self.assertIn("ok    Tidemark's own metrics in Prometheus: 2 cursors", result.out)
         result = run("check", self.broker.url, "--set", f"restore.prometheus_url={self.broker.url}")
         self.assertEqual(result.code, 1, result)
         self.assertIn("FAIL  Prometheus history", result.out)
