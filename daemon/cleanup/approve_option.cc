@@ -55,15 +55,16 @@ class ApprovePattern {
 // Returns why `pattern` must not approve `member` although it selects it, or an empty string if it may.
 std::string_view approval_objection(const ApprovePattern& pattern, std::size_t match_count,
                                     const cleanup::PlannedRemoval& member) {
-  if (member.kept) return "not approved where the plan says `keep: true`";
+  if (member.kept) return "where the plan says `keep: true`";
   const bool is_exact_name = pattern.is_exact_name_of(member);
   if (is_exact_name && match_count == 1) return {};
-  if (member.has_delayed_messages) return "not approved where it has delayed messages";
-  if (member.may_be_in_use && !is_exact_name) return "not approved: it may be in use, so pass its exact name";
+  if (member.has_delayed_messages) return "where it has delayed messages";
+  if (member.may_be_in_use && !is_exact_name) return "where it may be in use; pass the exact name";
   return {};
 }
 
-// Approves what `pattern` selects. Returns one unescaped line for each namespace with a match.
+// Approves what `pattern` selects. Returns an unescaped line if it selects nothing, and one for each reason why it does
+// not approve a match.
 std::vector<std::string> approve_selected(const ApprovePattern& pattern, cleanup::Plan& plan) {
   std::vector<cleanup::PlannedRemoval*> matches;
   for (cleanup::PlannedGroup& group : plan.groups) {
@@ -72,20 +73,21 @@ std::vector<std::string> approve_selected(const ApprovePattern& pattern, cleanup
     }
   }
   if (matches.empty()) return {fmt::format("--approve '{}' approves no subscription of this plan.", pattern.text())};
-  std::map<std::string_view, std::set<std::string>> by_namespace;
+  std::map<std::pair<std::string_view, std::string_view>, std::set<std::string_view>>
+      refused;  // by namespace and reason
   for (cleanup::PlannedRemoval* member : matches) {
-    std::string name = member->subscription;
     if (const std::string_view objection = approval_objection(pattern, matches.size(), *member); objection.empty()) {
       member->approved = true;
     } else if (!member->approved) {
-      name += fmt::format(" ({})", objection);
+      refused[{model::namespace_of(member->topic), objection}].insert(member->subscription);
     }
-    by_namespace[model::namespace_of(member->topic)].insert(name);
   }
   std::vector<std::string> lines;
-  lines.reserve(by_namespace.size());
-  for (const auto& [ns, names] : by_namespace)
-    lines.push_back(fmt::format("--approve '{}' matches in {}: {}", pattern.text(), ns, fmt::join(names, ", ")));
+  lines.reserve(refused.size());
+  for (const auto& [key, names] : refused) {
+    lines.push_back(fmt::format("--approve '{}' does not approve {} in {} {}.", pattern.text(), fmt::join(names, ", "),
+                                key.first, key.second));
+  }
   return lines;
 }
 

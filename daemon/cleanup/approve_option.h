@@ -9,7 +9,7 @@
 namespace tidemark::daemon {
 
 // Replaces the plan's approvals with the subscriptions that `patterns` select. Does nothing without patterns. Returns
-// escaped lines that list the matches, what each pattern left out, and each pattern that matches nothing.
+// escaped lines that say what each pattern left out, and which pattern matches nothing.
 // - An exact name selects that name, and a lone "*" selects every name.
 // - A pattern with the form of a group's name, such as "web-*" or "web-{id}", selects only the members of that group.
 // - Any other wildcard selects only generated names.

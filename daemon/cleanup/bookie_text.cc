@@ -20,16 +20,7 @@ using cleanup::BookieSet;
 
 std::string format_disk_usage(double ratio) { return ratio > 0 ? fmt::format("{:.0f}%", 100 * ratio) : "unknown"; }
 
-// Returns the warning to show before compacting this bookie, or the reason why it may be skipped.
-std::string note_before_compaction(const BookieCompactor& bookie) {
-  const auto check = bookie.safety_check();
-  if (check.is_safe()) return check.caution;
-  if (!bookie.may_delete_unused_logs()) return "Will not be compacted. " + bookie.refusal_reason();
-  return "Will be compacted only if deleting unused entry logs frees enough space first. " + bookie.refusal_reason();
-}
-
 std::string_view resume_note(const BookieCompactor& bookie) {
-  if (!bookie.safety_check().is_safe()) return {};
   if (bookie.latest().has_suspended_compaction()) return "; its suspended compaction will be resumed";
   return bookie.latest().may_have_suspended_compaction() ? "; any suspended compaction will be resumed" : "";
 }
@@ -95,19 +86,61 @@ std::string unlisted_bookies_note(const BookieSet& bookies) {
 
 // Formats the note that `note_of` returns for each bookie that has not left. Bookies with the same note share one
 // line.
-std::string format_notes(const BookieSet& bookies, const std::function<std::string(const BookieCompactor&)>& note_of) {
+std::string format_notes(const BookieSet& bookies, const std::function<std::string(const BookieCompactor&)>& note_of,
+                         const std::string& prefix = "") {
   std::vector<detector::BookieNote> notes;
   for (const BookieCompactor& bookie : bookies.all()) {
     if (!bookies.has_left(bookie)) notes.push_back({bookie.name(), note_of(bookie)});
   }
   std::string text;
-  for (const std::string& line : detector::merge_bookie_notes(notes)) text += formats::escape_unprintable(line) + "\n";
+  for (const std::string& line : detector::merge_bookie_notes(notes))
+    text += prefix + formats::escape_unprintable(line) + "\n";
   return text;
+}
+
+// Says why each unsafe bookie cannot be compacted, in the same words as the plan.
+std::string compaction_refusals(const BookieSet& bookies, bool has_removal_warning) {
+  const auto refusal = [&](const BookieCompactor& bookie) -> std::string {
+    if (bookie.safety_check().is_safe()) return {};
+    const bool is_explained_below = has_removal_warning && !bookie.own_compaction_warning().empty();
+    const std::string reason = is_explained_below ? "See the warning below." : bookie.refusal_reason();
+    if (!bookie.may_delete_unused_logs()) return reason;
+    return reason + " The cleanup checks again after the bookie has deleted its unused entry logs.";
+  };
+  return format_notes(bookies, refusal, "Cannot compact ") + unlisted_bookies_note(bookies);
+}
+
+// Returns what the operator must know before any bookie starts to compact.
+std::string compaction_cautions(const BookieSet& bookies, bool has_removal_warning) {
+  std::string text = format_notes(bookies, [&](const BookieCompactor& bookie) {
+    const bool is_explained_below = has_removal_warning && !bookie.own_compaction_warning().empty();
+    return is_explained_below ? "" : bookie.safety_check().caution;
+  });
+  std::set<double> max_rates;
+  for (const BookieCompactor& bookie : bookies.all()) {
+    if (const auto rate = bookie.safety_check().max_bytes_per_second) max_rates.insert(*rate);
+    if (!bookie.has_unconfirmed_earlier_compaction()) continue;
+    text += fmt::format(
+        "The last compaction of {} is not known to have succeeded. The other bookies are compacted only after it "
+        "has.\n",
+        formats::escape_for_log(bookie.name()));
+  }
+  if (!max_rates.empty()) {
+    text +=
+        fmt::format("If producers write more than {}/s to one bookie, pause them first, or they can fill its disk.\n",
+                    format_bytes(rounded(*max_rates.begin())));
+  }
+  // A bookie does not report whether its disk was full earlier, so this applies to every compaction.
+  return text +
+         "A compaction cannot be stopped, and can take hours.\n"
+         "First restart any bookie that has logged \"No space left on device\", or the compaction can destroy "
+         "messages.\n";
 }
 
 }  // namespace
 
-std::string removal_warning(const BookieSet& bookies, const AdminSession& session, const std::string& curl_command) {
+std::string removal_warning(const BookieSet& bookies, const AdminSession& session, const std::string& curl_command,
+                            bool will_compact) {
   const std::string notes = format_notes(bookies, &BookieCompactor::own_compaction_warning);
   if (notes.empty()) return {};
   auto text =
@@ -122,8 +155,8 @@ std::string removal_warning(const BookieSet& bookies, const AdminSession& sessio
         formats::quote_for_shell(session.bookie_url(bookie.name()) + "/api/v1/bookie/gc/suspend_compaction"));
   }
   return text + "To prevent that, suspend their compaction first:\n" + commands +
-         "To resume it, run tidemark-cleanup with --compact, which does so once it is safe. A restart also resumes "
-         "it.\n";
+         (will_compact ? "--compact resumes it once that is safe.\n"
+                       : "To resume it later, run tidemark-cleanup with --compact, or restart the bookie.\n");
 }
 
 std::string reader_warning(const BookieSet& bookies) {
@@ -133,49 +166,33 @@ std::string reader_warning(const BookieSet& bookies) {
          "whether these topics have readers.\n";
 }
 
-std::string missing_bookies_note(const BookieSet& bookies) {
+std::string missing_bookies_note(const BookieSet& bookies, bool is_dry_run) {
   std::string text;
   for (const std::string& name : bookies.missing_bookies()) {
     text +=
         fmt::format("Bookie {} is missing from the cluster. The other bookies may hold the only copy of its data.\n",
                     formats::escape_for_log(name));
   }
-  if (text.empty()) return text;
+  if (text.empty() || !is_dry_run) return text;
   return text + "While a bookie is missing, --yes starts no compaction; see docs/disk-full.md#compact-the-bookies.\n";
 }
 
-std::string compaction_preview(const BookieSet& bookies) {
-  std::string text = "Bookies to compact:\n";
+std::string compaction_preview(const BookieSet& bookies, const CompactionPreviewOptions& options) {
+  const std::string refusals = options.has_refusals ? compaction_refusals(bookies, options.has_removal_warning) : "";
+  if (const Result<void> allowed = bookies.check_may_continue(); !allowed) {
+    if (!options.has_refusals) return {};
+    return refusals + "No bookie will be compacted, because " + formats::escape_for_log(allowed.error().text()) + ".\n";
+  }
+  std::vector<std::string> safe;
   for (const auto& bookie : bookies.all()) {
-    if (bookies.has_left(bookie)) continue;
-    text += fmt::format("  {}: disk usage {}{}\n", formats::escape_for_log(bookie.name()),
-                        format_disk_usage(bookie.latest().disk_usage_ratio()), resume_note(bookie));
+    if (bookies.has_left(bookie) || !bookie.safety_check().is_safe()) continue;
+    safe.push_back(fmt::format("{} ({} full{})", formats::escape_for_log(bookie.name()),
+                               format_disk_usage(bookie.latest().disk_usage_ratio()), resume_note(bookie)));
   }
-  text += format_notes(bookies, note_before_compaction) + unlisted_bookies_note(bookies);
-  for (const BookieCompactor& bookie : bookies.all()) {
-    if (!bookie.has_unconfirmed_earlier_compaction()) continue;
-    text += fmt::format(
-        "The last compaction of {} is not known to have succeeded. The other bookies are compacted only after it "
-        "has.\n",
-        formats::escape_for_log(bookie.name()));
-  }
-  if (const Result<void> allowed = bookies.check_may_continue(); !allowed)
-    return text + "No bookie will be compacted, because " + formats::escape_for_log(allowed.error().text()) + ".\n";
-  std::set<double> max_rates;
-  for (const auto& bookie : bookies.all()) {
-    if (const auto rate = bookie.safety_check().max_bytes_per_second) max_rates.insert(*rate);
-  }
-  if (!max_rates.empty()) {
-    text +=
-        fmt::format("If producers write more than {}/s to one bookie, pause them first, or they can fill its disk.\n",
-                    format_bytes(rounded(*max_rates.begin())));
-  }
-  return text +
-         "Each bookie is checked again before its compaction, and is skipped if that is no longer safe.\n"
-         "A compaction cannot be stopped, and can take hours. The bookie setting compactionRateByEntries limits its "
-         "rate.\n"
-         "First restart any bookie that has logged \"No space left on device\", or the compaction can destroy "
-         "messages.\n";
+  // A real run checks each bookie again, so it may still start a compaction.
+  if (safe.empty() && options.is_dry_run) return refusals;
+  const std::string list = safe.empty() ? "" : fmt::format("Bookies to compact: {}\n", fmt::join(safe, ", "));
+  return list + refusals + compaction_cautions(bookies, options.has_removal_warning);
 }
 
 std::string refusal_reasons(const BookieSet& bookies) {

@@ -32,6 +32,11 @@ Result<config::Cluster> use_recorded_config(const cleanup::PlanSource& source, C
   return chosen_cluster(*file, arguments);
 }
 
+// Returns " OPTION VALUE" for a shell, or an empty string for an empty value.
+std::string option_text(std::string_view option, const std::string& value) {
+  return value.empty() ? "" : fmt::format(" {} {}", option, report::quote_for_shell(value));
+}
+
 }  // namespace
 
 Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, const cleanup::PlanSource& source) {
@@ -81,9 +86,7 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
 
 std::string CleanupSettings::compact_command(const std::string& audit_log) const {
   std::string command = "tidemark-cleanup";
-  const auto add = [&](std::string_view option, const std::string& value) {
-    if (!value.empty()) command += fmt::format(" {} {}", option, report::quote_for_shell(value));
-  };
+  const auto add = [&](std::string_view option, const std::string& value) { command += option_text(option, value); };
   add("--url", arguments.url);
   add("--config", arguments.config);
   add("--cluster", arguments.cluster);
@@ -98,6 +101,19 @@ std::string CleanupSettings::compact_command(const std::string& audit_log) const
   }
   add("--audit-log", audit_log);
   return command + " --apply --compact";
+}
+
+std::string CleanupSettings::expiration_preview_command(const std::string& ns) const {
+  std::string command = "tidemark plan";
+  if (!arguments.url.empty()) command += " " + report::quote_for_shell(arguments.url);
+  command += option_text("--config", arguments.config) + option_text("--cluster", arguments.cluster);
+  if (needs_history) command += option_text("--state", all.state.path);
+  // The preview must know every subscription that is to stay.
+  for (const std::string& assignment : arguments.sets) {
+    if (assignment.starts_with("silences.") || assignment.starts_with("detect.") || assignment.starts_with("origins."))
+      command += option_text("--set", assignment);
+  }
+  return command + connection_options(arguments) + option_text("--namespace", ns) + " --what-if expire=7d";
 }
 
 }  // namespace tidemark::daemon

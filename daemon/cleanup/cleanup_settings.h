@@ -19,6 +19,9 @@ struct CleanupSettings : ClusterSettings {
   // Returns the shell command that compacts this cluster's bookies without a plan. An empty `audit_log` is omitted.
   std::string compact_command(const std::string& audit_log) const;
 
+  // Returns the shell command that previews an expiration time for the namespace `ns` of this cluster.
+  std::string expiration_preview_command(const std::string& ns) const;
+
   bool needs_history = false;  // an option or the plan names a state directory, so a missing state file is an error
 };
 

@@ -41,7 +41,7 @@ Result<std::string> DaemonHistory::load() {
   history_ = std::move(read);
   complete_until_ms_ = state.complete_until_ms;
   if (const Result<void> recent = check_is_recent(); !recent) return recent.error();
-  return state.outcome + ".";
+  return std::string();
 }
 
 Result<const history::History*> DaemonHistory::current() {

@@ -24,7 +24,8 @@ class DaemonHistory {
   // outlive this object.
   DaemonHistory(std::string path, bool is_required, Duration poll_interval, const cleanup::Plan& plan);
 
-  // Reads the state file, and returns a message that tells the user whether its history is used. Returns kConfig if the
+  // Reads the state file, and returns a message for the user if no history is used, or else an empty string.
+  // Returns kConfig if the
   // file is unreadable, damaged or outdated.
   Result<std::string> load();
 

@@ -59,7 +59,7 @@ std::string member_table(const cleanup::PlannedGroup& group, TimeMs now, std::si
   const bool has_own_names =
       std::ranges::any_of(group.members, [&](const auto& member) { return member.subscription != group.name; });
   report::TableHeader header{
-      "  #", {"TOPIC"}, {"STATE", "SIZE", "UNREAD", "BACKLOG AGE", "INACTIVE"}, {"STATE", "BACKLOG AGE"}};
+      "  #", {"TOPIC"}, {"STATE", "PINNED", "BACKLOG", "BACKLOG AGE", "INACTIVE FOR"}, {"STATE", "BACKLOG AGE"}};
   if (has_own_names) header.names.emplace_back("SUBSCRIPTION");
   std::vector<report::TableRow> rows;
   for (const auto index : member_indexes_by_backlog(group)) {

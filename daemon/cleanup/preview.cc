@@ -1,6 +1,6 @@
 #include "daemon/cleanup/preview.h"
 
-#include "daemon/cleanup/progress_lines.h"
+#include "daemon/cleanup/console.h"
 
 namespace tidemark::daemon {
 
@@ -10,7 +10,7 @@ Result<Preview::Effects> Preview::predict_approved_removals(const std::set<std::
     const bool is_wanted = topics.empty() || topics.contains(removal->topic);
     return !removal->approved || !is_wanted;
   });
-  ProgressLines progress(approved.size());
+  SubscriptionProgress progress("Checking subscriptions", approved.size());
   auto options = options_;
   Effects total;
   for (const auto& removals : cleanup::removals_by_topic(approved)) {

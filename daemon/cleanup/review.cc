@@ -19,6 +19,7 @@
 #include "config/selector.h"
 #include "daemon/cleanup/member_table.h"
 #include "daemon/shared/cli/output.h"
+#include "daemon/shared/cli/progress_line.h"
 #include "report/text/table_layout.h"
 
 namespace tidemark::daemon {
@@ -35,7 +36,7 @@ void print_dialog_text(const std::string& text, std::size_t indent = 0) {
 
 // Prints one field of the approval dialog, such as "Owner: team-a". Prints nothing if `value` is empty.
 void print_labeled_field(std::string_view label, const std::string& value) {
-  constexpr std::size_t kIndent = 13;
+  constexpr std::size_t kIndent = 16;
   if (value.empty()) return;
   std::cerr << report::wrap(formats::escape_unprintable(value), terminal_options().width, kIndent)
                    .replace(2, label.size(), label);
@@ -68,60 +69,40 @@ bool matches_answer(std::string_view answer, std::string_view word) {
   return answer == word || answer == word.substr(0, 1);
 }
 
-std::string abbreviated_name_list(const std::set<std::string_view>& names) {
-  constexpr std::size_t kShown = 3;
-  std::vector first(names.begin(), names.end());
-  first.resize(std::min(kShown, first.size()));
-  return fmt::format("{}{}", fmt::join(first, ", "),
-                     names.size() > kShown ? fmt::format(" and {} more", names.size() - kShown) : "");
+std::string kept_members_text(const PlannedGroup& group) {
+  std::vector<std::string> kept;
+  for (const auto& member : group.members) {
+    if (member.kept) kept.push_back(fmt::format("{} on {}", member.subscription, model::without_domain(member.topic)));
+  }
+  return kept.empty() ? "" : abbreviated_name_list({kept.begin(), kept.end()}) + " (your choice)";
 }
 
-// What a dry run predicts for the approved subscriptions of one group in the plan.
-struct GroupEffects {
-  GroupEffects(const PlannedGroup& group, const Preview::Effects& effects) {
-    for (const auto& member : group.members) {
-      if (member.kept)
-        kept_on_request.push_back(fmt::format("{} on {}", member.subscription, model::without_domain(member.topic)));
-      if (!effects.outcomes.contains(&member)) continue;
-      const auto& outcome = effects.outcomes.at(&member);
-      ++approved;
-      removed.frees += outcome.frees;
-      // Also count a subscription whose check ended in an error, because the real run repeats the check and may remove
-      // it.
-      if (outcome.passed_checks() || outcome.kind == Outcome::kFailed) ++removed.subscriptions;
-      if (outcome.kind == Outcome::kSkipped) kept[outcome.detail].insert(member.subscription);
-      if (outcome.kind == Outcome::kFailed) {
-        last_check_error = outcome.detail;
-        removed.frees.known = false;
-      }
-    }
+// Prints the members of a group that the checks skip, and any check that failed. Returns true if one did.
+bool print_remaining_members(const PlannedGroup& group, const Outcomes& outcomes) {
+  constexpr std::size_t kMaxReasons = 3;
+  std::map<std::string_view, std::set<std::string_view>> skipped;  // subscription names by reason
+  std::string last_check_error;
+  for (const auto& member : group.members) {
+    if (!outcomes.contains(&member)) continue;
+    const Outcome& outcome = outcomes.at(&member);
+    if (outcome.kind == Outcome::kSkipped) skipped[outcome.detail].insert(member.subscription);
+    if (outcome.kind == Outcome::kFailed) last_check_error = outcome.detail;
   }
+  for (const auto& [reason, names] : skipped | std::views::take(kMaxReasons))
+    print_labeled_field("Skipped:", fmt::format("{}: {}", abbreviated_name_list(names), reason));
+  if (last_check_error.empty()) return false;
+  print_labeled_field("Error:", "Not every member could be checked: " + last_check_error);
+  return true;
+}
 
-  void print_kept_and_unchecked() const {
-    constexpr std::size_t kMaxReasons = 3;
-    if (!kept_on_request.empty())
-      print_labeled_field("Kept:",
-                          abbreviated_name_list({kept_on_request.begin(), kept_on_request.end()}) + " (your choice)");
-    for (const auto& [reason, names] : kept | std::views::take(kMaxReasons))
-      print_labeled_field("Kept:", abbreviated_name_list(names) + ": " + reason);
-    if (!last_check_error.empty())
-      print_labeled_field("Error:", "Not every member could be checked: " + last_check_error);
-  }
-
-  std::size_t approved = 0;
-  cleanup::RemovalTotals removed;
-  std::vector<std::string> kept_on_request;
-  std::map<std::string, std::set<std::string_view>> kept;  // subscription names by reason
-  std::string last_check_error;                            // the error of the last check that failed
-};
-
-void print_warnings(const Preview::Effects& effects) {
-  std::map<std::string_view, std::set<std::string_view>> topics;
-  for (const auto& [removal, outcome] : effects.outcomes) {
-    for (const auto& warning : outcome.warnings) topics[warning].insert(model::without_domain(removal->topic));
-  }
-  for (const auto& [warning, names] : topics)
-    print_labeled_field("Warning:", fmt::format("{}: {}", abbreviated_name_list(names), warning));
+// Counts the group's subscriptions that have a consumer. Returns an empty string if there is none.
+std::string connected_members_text(const PlannedGroup& group, const Preview::Effects& effects) {
+  const std::size_t connected = cleanup::count_connected_members(group, effects.connected);
+  std::vector<std::string> parts;
+  if (connected > 0) parts.push_back(counted(connected, "subscription") + " of this group on these topics");
+  if (group.connected > connected)
+    parts.push_back(fmt::format("{} in the whole namespace when the plan was written", group.connected));
+  return fmt::to_string(fmt::join(parts, "; "));
 }
 
 // Parses the `words` after the answer "keep". "keep 2 5" protects the subscriptions in table rows 2 and 5 from removal,
@@ -145,11 +126,12 @@ cleanup::KeepChanges parse_keep_answer(const PlannedGroup& group, const std::vec
 // The interactive dialog that asks the user about each group of subscriptions, and then for a final confirmation.
 class Review {
  public:
-  Review(PlanFile& file, Preview& preview, PromptMode questions, const BookieCallbacks& bookies)
+  Review(PlanFile& file, Preview& preview, PromptMode questions, const BookieCallbacks& bookies, ShownRisks& risks)
       : file_(file),
         plan_(file.plan),
         preview_(preview),
         bookies_(bookies),
+        risks_(risks),
         asks_about_groups_(questions == PromptMode::kEachGroup) {}
 
   Result<Confirmation> run() && {
@@ -228,37 +210,33 @@ class Review {
   // is the result if it is.
   void print_group_details(const PlannedGroup& group, const Preview::Effects& without,
                            const Preview::Effects& with) const {
-    const GroupEffects own(group, with);
     print_labeled_field("Members:", cleanup::describe_group_members(group.members));
-    if (group.not_listed > 0)
-      print_labeled_field("Kept:", counted(group.not_listed, "other idle member") + ", which the plan does not list");
-    own.print_kept_and_unchecked();
-    const std::size_t connected = cleanup::count_connected_members(group, with.connected);
-    const auto on_topics = fmt::format("{} of this group on these topics", counted(connected, "subscription"));
-    const auto elsewhere = fmt::format("; {} in the whole namespace when the plan was written", group.connected);
-    print_labeled_field("Connected:", (own.last_check_error.empty() ? on_topics : "unknown") +
-                                          (group.connected > connected ? elsewhere : ""));
-    print_labeled_field("Age:", cleanup::describe_group_ages(group.members, plan_.created_ms));
+    if (group.not_listed > 0) print_labeled_field("Not listed:", counted(group.not_listed, "other idle member"));
+    print_labeled_field("Kept:", kept_members_text(group));
+    const bool has_failed_check = print_remaining_members(group, with.outcomes);
+    print_labeled_field("Connected:", has_failed_check ? "unknown" : connected_members_text(group, with));
+    print_labeled_field("Backlog age:", cleanup::describe_backlog_ages(group.members));
+    print_labeled_field("Inactive for:", cleanup::describe_inactivity(group.members, plan_.created_ms));
     print_labeled_field("Owner:", group.owner.empty() && group.last_consumer.empty() ? "unknown" : group.owner);
     print_labeled_field("Consumer:", group.last_consumer);
     auto frees = with.removed.frees;
     frees.bytes -= std::min(frees.bytes, without.removed.frees.bytes);
     frees.offloaded_bytes -= std::min(frees.offloaded_bytes, without.removed.frees.offloaded_bytes);
     frees.after_rollover_bytes -= std::min(frees.after_rollover_bytes, without.removed.frees.after_rollover_bytes);
-    print_labeled_field(
-        "Frees:", fmt::format("{}{}", to_text(frees), without.outcomes.empty() ? "" : ", given your other answers"));
+    print_labeled_field("Reclaimable:", fmt::format("{}{}", to_text(frees),
+                                                    without.outcomes.empty() ? "" : ", given your other answers"));
     print_labeled_field("Overlap:", group.overlap);
     for (const auto& risk : group.risks) print_labeled_field("Risk:", risk);
-    print_warnings(with);
+    for (const auto& risk : risks_.new_lines(with.outcomes, group.risks)) print_labeled_field("Risk:", risk);
   }
 
-  void list_members(const PlannedGroup& group, std::size_t max_rows) const {
+  void list_members(const PlannedGroup& group, std::size_t max_rows) {
     std::cerr << member_table(group, plan_.created_ms, max_rows, terminal_options().width);
     if (group.members.size() > max_rows)
       print_dialog_text(fmt::format(
           "Type 'list' to see {}.{}", counted(group.members.size() - max_rows, "more member"),
           cleanup::may_have_lookalikes(group) ? " One of them may be a look-alike whose name a person chose." : ""));
-    if (group.members.size() > 1)
+    if (group.members.size() > 1 && !std::exchange(has_explained_keep_, true))
       print_dialog_text("To keep single members, type 'keep' and their numbers, such as 'keep 2'.");
   }
 
@@ -292,7 +270,7 @@ class Review {
     if (const auto shown = show_group(index); !shown) return shown.error();
     while (true) {
       const auto answer = ask("Remove? [y]es, [n]o, [l]ist, [b]ack, [q]uit: ");
-      if (matches_answer(answer, "yes")) return record_group_answer(group, Answer::kApproved);
+      if (matches_answer(answer, "yes")) return approve(group);
       if (matches_answer(answer, "no")) return record_group_answer(group, Answer::kDeclined);
       if (matches_answer(answer, "back")) return Step::kBack;
       if (matches_answer(answer, "quit")) return Step::kQuit;
@@ -332,16 +310,25 @@ class Review {
     }
   }
 
+  // Approves the group, and with it the risks that its question has shown.
+  Result<Step> approve(PlannedGroup& group) {
+    const Result<Preview::Effects> effects = effects_assuming_approval(group, true);
+    if (!effects) return effects.error();
+    risks_.add(effects->outcomes);
+    return record_group_answer(group, Answer::kApproved);
+  }
+
   static Step record_group_answer(PlannedGroup& group, Answer answer) {
     group.set_answer(answer);
     return Step::kNext;
   }
 
-  // Prints one block of configuration for all declined subscriptions, because a file can have the key only once.
-  void print_silences_for_declined() const {
+  // Prints one block of configuration for all kept subscriptions, because a file can have the key only once. A "no"
+  // gets no silence, because it may only mean that the owner has not answered yet.
+  void print_silences_for_kept() const {
     std::string entries;
     for (const PlannedRemoval* removal : plan_.removals()) {
-      if (!removal->declined) continue;
+      if (!removal->kept) continue;
       const std::string selector = config::selector_yaml(removal->topic, removal->subscription);
       entries += fmt::format("  - {{{}, reason: still needed}}\n", selector);
     }
@@ -352,9 +339,10 @@ class Review {
     std::cerr << "\nsilences:\n" << entries << "\n";
   }
 
-  // Records what the user has confirmed. The subscriptions that the dry run skipped were shown as kept, so they must
+  // Records what the user has confirmed. The subscriptions that the dry run skipped were shown as skipped, so they must
   // stay even if they pass the checks later.
   Step record_confirmation(const Preview::Effects& effects) {
+    risks_.add(effects.outcomes);
     for (auto& group : plan_.groups) {
       for (auto& member : group.members) {
         if (!member.approved) continue;
@@ -371,27 +359,41 @@ class Review {
     return Step::kNext;
   }
 
+  // Prints one row for each approved group, one line for each member that stays or could not be checked, and the risks
+  // that no question has shown.
+  void print_approved_removals(const Outcomes& outcomes) const {
+    std::cerr << approved_groups_table(plan_, outcomes, RemovalStage::kConfirmation, terminal_options().width);
+    for (const PlannedGroup& group : plan_.groups) {
+      const std::string kept = kept_members_text(group);
+      if (!kept.empty() && std::ranges::any_of(group.members, &PlannedRemoval::approved))
+        print_dialog_text("Kept: " + kept);
+    }
+    for (const auto& [removal, outcome] : outcomes) {
+      if (outcome.kind == Outcome::kSkipped)
+        print_dialog_text(outcome_line(*removal, outcome, RemovalStage::kConfirmation));
+      if (outcome.kind == Outcome::kFailed)
+        print_dialog_text(
+            fmt::format("could not check {} [{}]: {}", removal->topic, removal->subscription, outcome.detail));
+    }
+    for (const std::string& risk : risks_.new_lines(outcomes)) print_dialog_text("Risk: " + risk);
+  }
+
   Result<Step> confirm(bool can_go_back) {
     const auto effects = preview_.predict_approved_removals();
     if (!effects) return effects.error();
     std::cerr << "\n";
-    print_silences_for_declined();
-    std::size_t count = 0;
-    for (const auto& group : plan_.groups) {
-      const GroupEffects own(group, *effects);
-      if (own.approved == 0) continue;
-      count += own.removed.subscriptions;
-      print_dialog_text(fmt::format("To remove: {} in {}, {}, {}", group.name, group.ns,
-                                    counted(own.removed.subscriptions, "subscription"), to_text(own.removed.frees)));
-      own.print_kept_and_unchecked();
-    }
-    print_warnings(*effects);
+    print_silences_for_kept();
+    print_approved_removals(effects->outcomes);
+    const auto count = static_cast<std::size_t>(std::ranges::count_if(effects->outcomes, [](const auto& entry) {
+      return counts_as_removed(entry.second, RemovalStage::kConfirmation);
+    }));
     const auto bookies = bookies_.check({count, effects->removed.frees});
     if (!bookies) return bookies.error();
     std::cerr << *bookies;
     if (!effects->outcomes.empty()) {
-      print_dialog_text(std::string(cleanup::kSamplingCaution));
-      print_dialog_text(outcome_sentence("The approved removals", bookies_.predict_removal(effects->removed.frees)));
+      for (const std::string& line : prediction_lines(
+               effects->outcomes, bookies_.predict_removal(effects->removed.frees), RemovalStage::kConfirmation))
+        print_dialog_text(line);
       print_dialog_text(fmt::format("Remove {} and free {}? Unread messages cannot be recovered.",
                                     counted(count, "subscription"), to_text(effects->removed.frees)));
     } else if (bookies->empty()) {
@@ -412,6 +414,8 @@ class Review {
   cleanup::Plan& plan_;
   Preview& preview_;
   const BookieCallbacks& bookies_;
+  ShownRisks& risks_;
+  bool has_explained_keep_ = false;
   bool asks_about_groups_;
   Confirmation confirmation_;
 };
@@ -419,13 +423,14 @@ class Review {
 }  // namespace
 
 bool confirm_despite_warning(const std::string& topic, const std::string& warning) {
-  print_labeled_field("Warning:", fmt::format("{}: {}", model::without_domain(topic), warning));
+  erase_progress_line();
+  print_labeled_field("Risk:", fmt::format("{}: {}", model::without_domain(topic), warning));
   return ask("Type 'yes' to remove the approved subscriptions of this topic anyway: ") == "yes";
 }
 
 Result<Confirmation> review_and_confirm(PlanFile& file, Preview& preview, PromptMode questions,
-                                        const BookieCallbacks& bookies) {
-  return Review(file, preview, questions, bookies).run();
+                                        const BookieCallbacks& bookies, ShownRisks& risks) {
+  return Review(file, preview, questions, bookies, risks).run();
 }
 
 }  // namespace tidemark::daemon

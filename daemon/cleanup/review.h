@@ -8,6 +8,7 @@
 #include "base/result.h"
 #include "daemon/cleanup/plan_file.h"
 #include "daemon/cleanup/preview.h"
+#include "daemon/cleanup/removal_text.h"
 
 namespace tidemark::daemon {
 
@@ -24,14 +25,15 @@ struct BookieCallbacks {
 
 // What remains after a confirmation.
 struct Confirmation {
-  bool has_temporary_skips = false;  // an approved subscription was shown as kept, but a later run may remove it
+  bool has_temporary_skips = false;  // an approved subscription was shown as skipped, but a later run may remove it
 };
 
 // Asks the user, on standard error, to confirm the approved removals and their effects on the bookies. Returns kConfig
 // if the user does not confirm. With kEachGroup, first asks about each unanswered
-// group. The answers change only `file.plan`, except that `keep` is also written to the file.
+// group. The answers change only `file.plan`, except that `keep` is also written to the file. Adds the risks that the
+// user has accepted to `risks`.
 Result<Confirmation> review_and_confirm(PlanFile& file, Preview& preview, PromptMode questions,
-                                        const BookieCallbacks& bookies);
+                                        const BookieCallbacks& bookies, ShownRisks& risks);
 
 // Shows a warning that was not known at the confirmation, and returns true if the user still wants to remove the
 // approved subscriptions of `topic`.

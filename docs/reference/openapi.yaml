@@ -1119,6 +1119,7 @@ components:
         subscriptions: {type: integer}
         expiring: {type: integer, description: Subscriptions in all lists except `replicated`. Each is in one list.}
         protected_or_silenced: {type: integer, description: Subscriptions in `expiring` that are protected or silenced.}
+        overridden: {type: integer, description: Other subscriptions in `expiring` whose override allows a longer pause.}
         frees_bytes: {type: integer}
         frees_bookie_bytes: {type: integer}
         frees_offloaded_bytes: {type: integer}
@@ -1149,5 +1150,6 @@ components:
           frees_bookie_bytes: *integer
           frees_offloaded_bytes: *integer
           frees_after_rollover_bytes: *integer
+          overridden: {type: boolean}
           silence: *text
           protection: {$ref: "#/components/schemas/Protection"}

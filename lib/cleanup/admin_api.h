@@ -96,10 +96,6 @@ class AdminApi {
   }
 };
 
-// True for a namespace such as "acme/iot/devices". Pulsar derives such a namespace from a topic name with an extra
-// slash, such as "persistent://acme/iot/devices/42".
-inline bool is_three_part_namespace(std::string_view ns) { return ns.find('/') != ns.rfind('/'); }
-
 // Returns the "tenant/namespace" at the start of a topic's name, also if the rest of the name has a slash.
 inline std::string_view two_part_namespace_of(std::string_view topic) {
   const std::string_view name = model::without_domain(topic);

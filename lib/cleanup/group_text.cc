@@ -3,8 +3,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <utility>
+
 #include "base/formats/text/display_text.h"
 #include "base/units.h"
+#include "model/names.h"
 
 namespace tidemark::cleanup {
 
@@ -16,6 +19,22 @@ std::string overlap_text(const results::Overlap& overlap) {
   const auto others = overlap.count > names.size() ? fmt::format(" and {} more", overlap.count - names.size()) : "";
   return fmt::format("Shares ledgers with {}{}. Removing them together frees {}.", fmt::join(names, ", "), others,
                      format_bytes(overlap.joint_bytes));
+}
+
+std::string members_cell(std::string_view name, std::size_t count, std::size_t total) {
+  if (total == 1) return std::string(name);
+  return count == total ? fmt::format("{} ({})", name, total) : fmt::format("{} ({} of {})", name, count, total);
+}
+
+std::string topics_cell(const std::set<std::string_view>& topics) {
+  if (topics.size() == 1) return std::string(model::without_domain(*topics.begin()));
+  return fmt::format("{} ({} topics)", model::namespace_of(*topics.begin()), topics.size());
+}
+
+std::string reclaimable_cell(detector::FreedStorage freed) {
+  const std::int64_t after_rollover_bytes = std::exchange(freed.after_rollover_bytes, 0);
+  if (freed.bytes == 0 && after_rollover_bytes > 0) return format_bytes(after_rollover_bytes) + " after rollover";
+  return freed == detector::kUnknownSize ? "unknown" : to_text(freed);
 }
 
 }  // namespace tidemark::cleanup

@@ -8,6 +8,7 @@
 #include "base/formats/text/display_text.h"
 #include "base/lookup.h"
 #include "base/units.h"
+#include "cleanup/expiration_advice.h"
 #include "cleanup/plan_groups.h"
 #include "cleanup/risks.h"
 #include "detector/bookie/disks.h"
@@ -33,9 +34,7 @@ struct Candidate {
   std::string skip_reason;  // empty if the subscription is planned
   model::ProtectionSet protections;
   bool has_acknowledged = false;
-  // The reason to skip the subscription if its topic has not been checked for shadow topics. It is shown only if there
-  // is no other reason.
-  std::string_view missing_lookup_reason;
+  bool lacks_shadow_lookup = false;  // its topic is unloaded, and has not been checked for shadow topics
 
   void skip(std::string_view reason) {
     if (skip_reason.empty()) skip_reason = reason;
@@ -153,18 +152,8 @@ class Planner {
   // Fills `plan.groups` and `plan.skipped`.
   void fill(Plan& plan) && {
     apply_protections();
-    std::vector<PlannedRemoval> removals;
-    for (auto& candidate : candidates_) {
-      candidate.skip(candidate.missing_lookup_reason);
-      if (candidate.skip_reason.empty()) {
-        removals.push_back(std::move(candidate.removal));
-        continue;
-      }
-      for (const auto& cursor : candidate.removal.cursors)
-        plan.skipped.push_back(
-            {cursor.topic, candidate.removal.subscription, candidate.skip_reason, candidate.removal.group});
-    }
-    plan.groups = group_removals(std::move(removals), evaluation_, options_);
+    plan.groups = group_removals(take_removals(plan), evaluation_, options_);
+    suggest_expirations(plan.groups, snapshot_, evaluation_);
     std::map<std::string_view, TopicRemovals> topics;
     for (auto& group : plan.groups) {
       for (auto& member : group.members) {
@@ -176,6 +165,37 @@ class Planner {
   }
 
  private:
+  // Returns the subscriptions to list, and records in `plan` why the others are left out.
+  std::vector<PlannedRemoval> take_removals(Plan& plan) {
+    const auto skip = [&](const PlannedRemoval& removal, const std::string& reason) {
+      for (const auto& cursor : removal.cursors)
+        plan.skipped.push_back({cursor.topic, removal.subscription, reason, removal.group});
+    };
+    std::vector<PlannedRemoval> allowed;
+    std::set<std::string> topics_without_lookup;
+    for (auto& candidate : candidates_) {
+      if (candidate.lacks_shadow_lookup) topics_without_lookup.insert(candidate.removal.topic);
+      if (candidate.skip_reason.empty()) {
+        allowed.push_back(std::move(candidate.removal));
+      } else {
+        skip(candidate.removal, candidate.skip_reason);
+      }
+    }
+    // Drop the small groups first, because plan_lookups() does not check their topics.
+    const std::size_t allowed_count = allowed.size();
+    std::vector<PlannedRemoval> large = without_small_groups(std::move(allowed), evaluation_, options_.min_bytes);
+    plan.below_min_bytes = allowed_count - large.size();
+    std::vector<PlannedRemoval> removals;
+    for (PlannedRemoval& removal : large) {
+      if (topics_without_lookup.contains(removal.topic)) {
+        skip(removal, "the topic is unloaded, and was not checked for being the source of a shadow topic");
+      } else {
+        removals.push_back(std::move(removal));
+      }
+    }
+    return removals;
+  }
+
   bool is_selected(const results::Subscription& subscription) const {
     if (subscription.kind != model::CursorKind::kSubscription) return false;
     if (!options_.selection.has_names() && !is_plan_candidate(subscription)) return false;
@@ -265,10 +285,9 @@ class Planner {
       removal.warnings.insert(in_use_warning(removal.subscription));
     } else {
       candidate.skip(fmt::format(
-          "{}, so its application may be running and would lose its unread messages; to accept that risk, plan with "
-          "--topic {} --subscription {}{}",
-          sign, formats::quote_for_shell(model::short_topic_name(removal.topic)), formats::quote_for_shell(name),
-          options_.skips_in_use ? " and without --skip-in-use" : ""));
+          "{}, so its application may be running and would lose its unread messages; to accept that risk, select it "
+          "only with --topic {} --subscription {}",
+          sign, formats::quote_for_shell(model::short_topic_name(removal.topic)), formats::quote_for_shell(name)));
     }
   }
 
@@ -351,9 +370,7 @@ class Planner {
       candidate.skip("the topic's internal-info could not be read, so it may be a shadow topic");
     if (options_.require_metadata && topic.loaded == model::Loaded::kNo && !topic.scalable &&
         !options_.lookups.contains(model::without_partition(topic.name))) {
-      candidate.missing_lookup_reason =
-          "the topic is unloaded and may be the source of a shadow topic; to check that, run `tidemark plan` "
-          "with the daemon's configuration";
+      candidate.lacks_shadow_lookup = true;
     }
   }
 
@@ -519,6 +536,7 @@ Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evalu
   if (!snapshot.has_all_bookies) plan.listed_bookies = snapshot.listed_bookies;
   const detector::ClusterSize cluster = detector::cluster_size(snapshot, evaluation);
   plan.include = options.include;
+  plan.is_standalone = snapshot.is_standalone;
   Planner(snapshot, evaluation, options).fill(plan);
   plan.outcome = detector::predict_removal({snapshot.bookies, cluster}, plan.frees());
   plan.reached_bookie_admin_api = plan.outcome.compaction.has_admin_api;

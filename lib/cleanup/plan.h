@@ -120,6 +120,7 @@ struct PlannedGroup {
   std::vector<std::string> risks;
   // Advice on how the application can avoid leaving such subscriptions behind.
   std::string prevention;
+  bool suggests_expiration = false;  // see suggest_expirations()
   Answer answer = Answer::kNone;
 
   // parse_plan() leaves `frees` and `warnings` empty, because tidemark-cleanup computes them again from the cluster.
@@ -177,6 +178,9 @@ struct Plan {
   bool reached_bookie_admin_api = false;
   // Of removing all groups. parse_plan() leaves it empty, because tidemark-cleanup reads the bookies again.
   detector::RemovalOutcome outcome;
+  // These two are only displayed, and parse_plan() does not restore them.
+  bool is_standalone = false;
+  std::size_t below_min_bytes = 0;         // the subscriptions in the groups that PlanOptions::min_bytes leaves out
   model::ProtectionSet include;            // the protections that the user has waived
   std::vector<PlannedGroup> groups;        // largest first
   std::vector<PlannedRemoval> unselected;  // the members that narrow_plan() has taken out of `groups`

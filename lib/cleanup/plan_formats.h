@@ -1,5 +1,5 @@
 #pragma once
-// Writes and reads cleanup plans. docs/cleanup.md describes the formats. The functions are thread-safe.
+// Writes and reads cleanup plans. docs/reference/plan.md describes the formats. The functions are thread-safe.
 
 #include <string>
 #include <vector>

@@ -147,18 +147,21 @@ std::string member_ages_text(const std::set<Duration>& ages) {
 
 }  // namespace
 
-std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, const results::Evaluation& evaluation,
-                                         const PlanOptions& options) {
+std::vector<PlannedRemoval> without_small_groups(std::vector<PlannedRemoval> removals,
+                                                 const results::Evaluation& evaluation, std::int64_t min_bytes) {
   std::vector<PlannedRemoval> large;
   for (auto& [found, members] : group_and_sort_by_size(std::move(removals), evaluation)) {
-    const bool is_large = found.rank_bytes >= options.min_bytes || !found.frees_complete;
+    const bool is_large = found.rank_bytes >= min_bytes || !found.frees_complete;
     if (is_large) std::ranges::move(members, std::back_inserter(large));
   }
+  return large;
+}
+
+std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, const results::Evaluation& evaluation,
+                                         const PlanOptions& options) {
   ConnectedSubscriptions connected(evaluation, options.origins);
   std::vector<PlannedGroup> groups;
-  // Compute the sizes again, because the groups below `min_bytes` are no longer in the plan and keep pinning their
-  // ledgers.
-  for (auto& [found, members] : group_and_sort_by_size(std::move(large), evaluation)) {
+  for (auto& [found, members] : group_and_sort_by_size(std::move(removals), evaluation)) {
     auto& group = groups.emplace_back(make_planned_group(found, std::move(members)));
     connected.describe(group);
     if (found.worst.group_basis == model::GroupBasis::kComparison) {
@@ -235,27 +238,33 @@ std::string describe_group_members(std::span<const PlannedRemoval> members) {
                      topics.size() > 1 ? " and " + counted(topics.size() - 1, "other topic") : "");
 }
 
-std::string describe_group_ages(std::span<const PlannedRemoval> members, TimeMs now) {
+std::string describe_inactivity(std::span<const PlannedRemoval> members, TimeMs now) {
   std::set<Duration> without_consumer;
   std::set<Duration> inactive;
-  std::set<Duration> backlog;
   for (const auto& member : members) {
     without_consumer.emplace(now - member.no_consumer_since_ms);
     inactive.emplace(now - member.inactive_since_ms);
-    if (const auto age = member.backlog_age(); age.count() > 0) backlog.insert(age);
   }
-  const auto proven = std::max(Duration{0}, *without_consumer.begin());
-  const bool inactivity_is_longer = *inactive.begin() > proven * 11 / 10;
-  std::vector<std::string> sentences;
-  if (inactivity_is_longer) sentences.push_back("No activity seen for " + member_ages_text(inactive) + ".");
-  if (proven.count() > 0) sentences.push_back("No consumer for at least " + member_ages_text(without_consumer) + ".");
-  if (sentences.empty()) sentences.emplace_back("The time of the last activity is unknown.");
-  const bool all_have_age = std::ranges::all_of(members, [](const auto& one) { return one.backlog_age().count() > 0; });
-  if (!backlog.empty()) {
-    sentences.push_back(fmt::format("{} have been unread for at least {}.",
-                                    all_have_age ? "Messages" : "Some members' messages", member_ages_text(backlog)));
+  const Duration proven = std::max(Duration{0}, *without_consumer.begin());
+  const Duration shortest = std::max(Duration{0}, *inactive.begin());
+  if (shortest.count() == 0 && proven.count() == 0) return "an unknown time";
+  const bool is_all_proven = std::max(shortest, proven) <= std::min(shortest, proven) * 11 / 10;
+  std::string text = shortest.count() > 0 ? member_ages_text(inactive) : "an unknown time";
+  if (is_all_proven) {
+    text.insert(0, "at least ");
+  } else if (proven.count() > 0) {
+    text += "; no consumer for at least " + member_ages_text(without_consumer);
   }
-  return fmt::to_string(fmt::join(sentences, " "));
+  const bool is_suspect = evidence_strength_of(members.front()) == EvidenceStrength::kSuspect;
+  return is_suspect ? text + "; earlier use is unknown" : text;
+}
+
+std::string describe_backlog_ages(std::span<const PlannedRemoval> members) {
+  std::set<Duration> ages;
+  for (const auto& member : members) ages.insert(member.backlog_age());
+  const bool has_member_without_age = ages.erase(Duration{0}) > 0;
+  if (ages.empty()) return {};
+  return fmt::format("at least {}{}", member_ages_text(ages), has_member_without_age ? " for some members" : "");
 }
 
 }  // namespace tidemark::cleanup

@@ -11,9 +11,12 @@
 
 namespace tidemark::cleanup {
 
-// Groups `removals`, largest first, and drops the groups that account for less than `options.min_bytes` of the freed
-// data. Members with weaker evidence than their namesakes form a separate group, and a subscription with delayed
-// messages gets its own. Call collect_risks() to add the members' risks and warnings.
+// Drops the members of the groups that account for less than `min_bytes` of the freed data.
+std::vector<PlannedRemoval> without_small_groups(std::vector<PlannedRemoval> removals,
+                                                 const results::Evaluation& evaluation, std::int64_t min_bytes);
+
+// Groups `removals`, largest first. Members with weaker evidence than their namesakes form a separate group, and a
+// subscription with delayed messages gets its own. Call collect_risks() to add the members' risks and warnings.
 std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, const results::Evaluation& evaluation,
                                          const PlanOptions& options);
 
@@ -38,7 +41,10 @@ std::size_t count_connected_members(const PlannedGroup& group, std::span<const s
 // Counts the subscriptions by state and names a topic, as in "2 abandoned subscriptions on shop/orders/paid".
 std::string describe_group_members(std::span<const PlannedRemoval> members);
 
-// Describes for how long the members have had no consumer at `now`, and how old their backlogs are.
-std::string describe_group_ages(std::span<const PlannedRemoval> members, TimeMs now);
+// Says for how long the members have been inactive at `now`, in words that can follow "inactive for".
+std::string describe_inactivity(std::span<const PlannedRemoval> members, TimeMs now);
+
+// Says how old the members' backlogs are, as in "at least 11d". Returns an empty string if no age is known.
+std::string describe_backlog_ages(std::span<const PlannedRemoval> members);
 
 }  // namespace tidemark::cleanup

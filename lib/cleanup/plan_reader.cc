@@ -212,6 +212,7 @@ PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) 
   group.owner = fields.optional("owner", parse_utf8_text).value_or("");
   group.last_consumer = fields.optional("last_consumer", parse_utf8_text).value_or("");
   group.prevention = fields.optional("prevention", parse_utf8_text).value_or("");
+  group.suggests_expiration = fields.optional("suggest_expiration", config::Flag::parse).value_or(false);
   for (const auto& risk : fields.list("risks")) group.risks.push_back(risk.text);
   for (const YamlValue& name : fields.list("connected_lookalikes")) group.connected_lookalikes.insert(name.text);
   std::map<SubscriptionKey, std::size_t> index;

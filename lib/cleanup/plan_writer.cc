@@ -97,8 +97,10 @@ std::string cursor_as_yaml(const PlannedRemoval& removal, const PlannedCursor& c
 
 // Describes the group's subscriptions, their ages, and the storage that their removal frees.
 std::string group_summary(const PlannedGroup& group, TimeMs now) {
-  auto text = fmt::format("{}. {} Frees {}.", describe_group_members(group.members),
-                          describe_group_ages(group.members, now), to_text(group.frees));
+  const std::string backlog_ages = describe_backlog_ages(group.members);
+  auto text = fmt::format("{}. {}Inactive for {}. Frees {}.", describe_group_members(group.members),
+                          backlog_ages.empty() ? "" : "The backlog age is " + backlog_ages + ". ",
+                          describe_inactivity(group.members, now), to_text(group.frees));
   std::set<std::string_view> policies;
   for (const auto& member : group.members) policies.insert(member.retention);
   policies.erase("");
@@ -118,7 +120,9 @@ std::string group_as_yaml(const PlannedGroup& group, TimeMs now) {
   if (group.not_listed > 0) text += fmt::format("    idle_not_listed: {}\n", group.not_listed);
   text += yaml_line("    overlap", group.overlap) + yaml_line("    owner", group.owner) +
           yaml_line("    last_consumer", group.last_consumer) + yaml_list("risks", group.risks) +
-          yaml_list("warnings", group.warnings) + yaml_line("    prevention", group.prevention) + "    cursors:\n";
+          yaml_list("warnings", group.warnings) + yaml_line("    prevention", group.prevention);
+  if (group.suggests_expiration) text += "    suggest_expiration: true\n";
+  text += "    cursors:\n";
   for (const auto& member : group.members) {
     for (const auto& cursor : member.cursors) text += cursor_as_yaml(member, cursor);
   }
@@ -203,7 +207,8 @@ std::vector<std::string> plan_summary(const Plan& plan) {
   if (const auto kept = std::ranges::count_if(plan.removals(), &PlannedRemoval::kept); kept > 0)
     lines.push_back(fmt::format("These numbers include {} with `keep: true`.", counted(kept, "subscription")));
   if (plan.outcome.obstacle == detector::Obstacle::kUsageUnknown) {
-    lines.emplace_back("Disk usage cannot be estimated, because no bookie reported it.");
+    if (!plan.is_standalone)
+      lines.emplace_back("The effect on the disks is unknown, because no bookie reported its disk usage.");
     return lines;
   }
   for (const auto& refusal : plan.outcome.compaction.refusals) lines.push_back("Cannot compact " + refusal);
@@ -214,11 +219,12 @@ std::string plan_yaml(const Plan& plan) {
   const std::set<std::string_view> included = waived_protection_names(plan.include);
   std::string text;
   for (const auto& line : plan_summary(plan)) text += "# " + formats::escape_unprintable(line) + "\n";
-  text += fmt::format("# {}\n", kGeneralCaution);
+  if (!plan.groups.empty()) text += fmt::format("# {}\n", kGeneralCaution);
+  if (std::ranges::count(plan.removals(), model::name_of(model::State::kSuspect), &PlannedRemoval::state) > 0)
+    text += "# A suspect has an old backlog and no known activity, but its inactivity is not proven.\n";
   text += fmt::format(
       R"(# Only approved groups are removed, and a removal cannot be undone. To approve a group, answer at the
 # prompt or change `approved` to true. To keep one of its subscriptions, change that one's `keep` to true.
-# A suspect has an old backlog and no known activity, but its inactivity is not proven.
 #   tidemark-cleanup FILE                     dry run
 #   tidemark-cleanup FILE --apply             ask about each group, and remove it
 {}tidemark_plan: 3

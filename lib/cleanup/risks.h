@@ -25,7 +25,7 @@ inline constexpr std::string_view kGeoReplicatedRisk =
 inline constexpr std::string_view kSelectedOnlyByNameRisk =
     "It is listed only because of --subscription. Its consumer may be restarting or paused.";
 inline constexpr std::string_view kUnconfirmedAgeRisk =
-    "The age is an estimate. A consumer or a cursor reset may have gone unnoticed.";
+    "The inactivity is an estimate. A consumer or a cursor reset may have gone unnoticed.";
 inline constexpr std::string_view kUnloadedSincePlanRisk =
     "The topic may have been unloaded since the plan was written. That hides a consumer that returned but acknowledged "
     "nothing.";
@@ -35,7 +35,7 @@ inline constexpr std::string_view kTieredStorageRisk = "The removal deletes data
 inline constexpr std::string_view kNoBacklogRisk =
     "It has no known backlog, so its application may only be scaled to zero.";
 inline constexpr std::string_view kNeverAcknowledgedRisk =
-    "It may never have acknowledged a message. Some subscriptions exist only to retain data.";
+    "No acknowledgment is known, so it may exist only to retain messages.";
 inline constexpr std::string_view kScalableTopicRisk =
     "A scalable topic reports no subscription properties or delayed messages, so none were checked. "
     "The freed size is an estimate, and segments on which the subscription has no cursor may hold more unread "

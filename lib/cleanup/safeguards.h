@@ -28,6 +28,10 @@ std::string protection_skip_reason(const model::ProtectionSet& found, const mode
 std::string silence_skip_reason(const detector::Silences& silences, const model::TopicView& topic,
                                 const model::CursorView& cursor, std::string_view group, TimeMs now);
 
+// True for a namespace such as "acme/iot/devices". Pulsar derives such a namespace from a topic name with an extra
+// slash, such as "persistent://acme/iot/devices/42".
+inline bool is_three_part_namespace(std::string_view ns) { return ns.find('/') != ns.rfind('/'); }
+
 // True if the names can be written to a plan, and cannot address another resource when they are part of a URL.
 bool are_names_safe_in_url(std::string_view topic, std::string_view subscription);
 

@@ -10,31 +10,27 @@
 #include <utility>
 
 #include "base/formats/json/json_writer.h"
-#include "base/formats/text/escape.h"
 #include "base/units.h"
 #include "model/policies.h"
 
 namespace tidemark::cleanup {
 namespace {
 
-// The JSON key and the text heading under which the subscriptions with one Expiry value are listed.
+// The JSON key under which the subscriptions with one Expiry value are listed.
 struct PreviewSection {
   Expiry expiry;
   std::string_view json_name;
-  std::string_view heading;
 };
 constexpr std::array<PreviewSection, 6> kPreviewSections{{
-    {Expiry::kNow, "deleted", "Can expire at once, because no recent consumer is known"},
-    {Expiry::kLater, "later", "Expire later, unless a consumer connects first"},
-    {Expiry::kOnceLoaded, "unloaded", "Expire only after a broker loads the topic"},
-    {Expiry::kUnknown, "unknown", "Could not be evaluated, and may have no consumer"},
-    {Expiry::kWouldHaveExpiredInPause, "resumed", "Connected now, but would have expired during an earlier pause"},
-    {Expiry::kReplicated, "replicated", "Have no consumer, but never expire while they are replicated"},
+    {Expiry::kNow, "deleted"},
+    {Expiry::kLater, "later"},
+    {Expiry::kOnceLoaded, "unloaded"},
+    {Expiry::kUnknown, "unknown"},
+    {Expiry::kWouldHaveExpiredInPause, "resumed"},
+    {Expiry::kReplicated, "replicated"},
 }};
 
-bool is_marked_to_keep(const ExpiringSubscription& entry) {
-  return entry.keep_reason || entry.protection != model::Protection::kNone;
-}
+bool is_marked_to_keep(const ExpiringSubscription& entry) { return entry.kept != detector::KeptBecause::kNotKept; }
 
 std::optional<Duration> own_expiration_time(const model::Snapshot& snapshot, std::string_view topic) {
   const auto expiration = model::effective_expiration_minutes(snapshot, topic);
@@ -48,6 +44,8 @@ ExpiringSubscription make_preview_entry(const results::Subscription& subscriptio
   entry.topic_expire = topic_expire;
   entry.topic = results::topic_of(subscription);
   entry.subscription = subscription.cursor;
+  entry.group = subscription.group.empty() ? entry.subscription : subscription.group;
+  entry.owner = subscription.owner.value_or("");
   entry.state = subscription.state;
   entry.partitions = subscription.partitions.count;
   entry.pinned_bytes = subscription.pinned_bytes;
@@ -67,6 +65,7 @@ void preview_partition(const model::Snapshot& snapshot, const results::Evaluatio
     const auto* cursor = partition.find(entry.subscription);
     if (cursor == nullptr) continue;
     if (entry.protection == model::Protection::kNone) entry.protection = cursor->expiration_protection;
+    if (!is_marked_to_keep(entry)) entry.kept = detector::why_kept_beyond(*cursor, policy.expire);
     const auto [expiry, at] = policy.predict(*cursor, partition.loaded);
     if (expiry == Expiry::kConnected) continue;
     ++entry.affected_partitions;
@@ -98,30 +97,14 @@ void add_to_preview(ExpirationPreview& result, ExpiringSubscription entry, std::
   if (entry.expiry == Expiry::kConnected) return;
   if (entry.expiry != Expiry::kReplicated) {
     ++result.expiring;
-    if (is_marked_to_keep(entry) && !entry.topic_expire) ++result.protected_or_silenced_count;
+    const bool is_protected_or_silenced = entry.keep_reason || entry.protection != model::Protection::kNone;
+    if (is_marked_to_keep(entry) && !entry.topic_expire)
+      ++(is_protected_or_silenced ? result.protected_or_silenced_count : result.overridden_count);
   }
   result.frees += entry.frees;
   auto& list = result.subscriptions_by_expiry[entry.expiry];
   list.push_back(std::move(entry));
   if (list.size() / 2 > max_entries) result.omitted += sort_and_truncate(list, max_entries);
-}
-
-std::string preview_line(const ExpiringSubscription& entry) {
-  auto text = fmt::format("  {} [{}]: {}", entry.topic, entry.subscription, model::name_of(entry.state));
-  if (entry.expires_ms) {
-    const auto time = format_iso8601(*entry.expires_ms);
-    text += fmt::format(", can expire on {} at {} UTC", time.substr(0, 10), time.substr(11, 5));
-  }
-  if (entry.topic_expire) text += fmt::format(" by its topic's own time of {}", format_duration(*entry.topic_expire));
-  if (entry.affected_partitions < entry.partitions)
-    text += fmt::format(" ({} of {} partitions)", entry.affected_partitions, entry.partitions);
-  if (entry.pinned_bytes) text += "; pins " + format_bytes(*entry.pinned_bytes);
-  if (entry.longest_pause_seconds)
-    text += "; its consumer has paused for " + format_duration(std::chrono::seconds{*entry.longest_pause_seconds});
-  if (entry.keep_reason) text += "; silenced: " + *entry.keep_reason;
-  if (entry.protection != model::Protection::kNone)
-    text += fmt::format("; protected: {}", descriptor_of(entry.protection).reason);
-  return formats::escape_unprintable(text) + "\n";
 }
 
 void write_preview_entry(formats::JsonWriter& json, const ExpiringSubscription& entry) {
@@ -134,6 +117,7 @@ void write_preview_entry(formats::JsonWriter& json, const ExpiringSubscription& 
   json.member("longest_pause_seconds", entry.longest_pause_seconds);
   json.member("pinned_bytes", entry.pinned_bytes);
   write_members(json, entry.frees);
+  json.member("overridden", entry.kept == detector::KeptBecause::kOverridden);
   json.member("silence", entry.keep_reason);
   json.member("protection", formats::or_null(descriptor_of(entry.protection).name));
 }
@@ -155,7 +139,7 @@ ExpirationPreview what_if(const model::Snapshot& snapshot, const results::Evalua
   result.not_evaluated = snapshot.missing_data_notes;
   if (!snapshot.selection_note.empty()) result.not_evaluated.push_back(snapshot.selection_note);
   if (const auto& coverage = evaluation.coverage; coverage.unknown > 0) {
-    result.not_evaluated.push_back(fmt::format("{} of {} could not be evaluated, so more subscriptions may expire.",
+    result.not_evaluated.push_back(fmt::format("{} of {} could not be read, so more subscriptions may expire.",
                                                coverage.unknown, counted(coverage.listed, "topic")));
   }
   evaluation.subscriptions_by_topic({}, [&](std::span<const results::Subscription> subscriptions) {
@@ -176,33 +160,13 @@ ExpirationPreview what_if(const model::Snapshot& snapshot, const results::Evalua
   return result;
 }
 
-std::string what_if_text(const ExpirationPreview& result) {
-  std::string text;
-  if (result.protected_or_silenced_count > 0) {
-    text += fmt::format("Do not set this expiration time: it would delete {}.\n",
-                        counted(result.protected_or_silenced_count, "protected or silenced subscription"));
-  }
-  text += fmt::format("This policy deletes a subscription and its unread messages after {} without a consumer.\n",
-                      format_duration(result.expire));
-  if (result.expiring > 0)
-    text += fmt::format("It puts {} of {} at risk.\n", result.expiring, counted(result.subscriptions, "subscription"));
-  if (result.frees.bytes > 0)
-    text += fmt::format("Those that can expire at once would free {}.\n", to_text(result.frees));
-  for (const auto& reason : result.not_evaluated) text += "Incomplete: " + formats::escape_unprintable(reason) + "\n";
-  for (const auto& section : kPreviewSections) {
-    const auto& list = result.subscriptions_by_expiry.at(section.expiry);
-    if (!list.empty()) text += fmt::format("\n{}:\n", section.heading);
-    for (const auto& entry : list) text += preview_line(entry);
-  }
-  return text + "\nA consumer that is connected now may pause later. Ask the owners for their longest pause.\n";
-}
-
 std::string what_if_json(const ExpirationPreview& result) {
   return formats::json_object([&](formats::JsonWriter& json) {
     json.member("expire_seconds", std::int64_t{result.expire.count() / 1000});
     json.member("subscriptions", result.subscriptions);
     json.member("expiring", result.expiring);
     json.member("protected_or_silenced", result.protected_or_silenced_count);
+    json.member("overridden", result.overridden_count);
     detector::FreedStorage lower_bound = result.frees;
     lower_bound.known = true;
     write_members(json, lower_bound);

@@ -22,6 +22,8 @@ using detector::Expiry;
 struct ExpiringSubscription {
   std::string topic;  // without "-partition-N"
   std::string subscription;
+  std::string group;  // such as "web-*"; the subscription's name if it is in no group
+  std::string owner;  // empty if unknown
   model::State state = model::State::kUnknown;
   Expiry expiry = Expiry::kConnected;  // the outcome on the partition that expires first
   // The earliest time at which a broker could delete the subscription from a partition. Never in the past.
@@ -33,19 +35,21 @@ struct ExpiringSubscription {
   detector::FreedStorage frees;            // bytes freed on the partitions where it expires at once; 0 if protected
   std::optional<std::string> keep_reason;  // the reason of the silence, if the subscription is silenced
   model::Protection protection = model::Protection::kNone;
+  detector::KeptBecause kept = detector::KeptBecause::kNotKept;
   std::optional<Duration> topic_expire;  // the topic's own expiration time, which overrides the previewed one
 };
 
 // The subscriptions that a subscription expiration time of `expire` would affect.
 struct ExpirationPreview {
   Duration expire{0};
-  // Each list starts with the protected and silenced subscriptions, and is then sorted by date and by size.
+  // Each list starts with the kept subscriptions, and is then sorted by date and by size.
   std::map<Expiry, std::vector<ExpiringSubscription>> subscriptions_by_expiry;
   std::size_t omitted = 0;  // entries left out of the lists
   std::int64_t subscriptions = 0;
   // The number of subscriptions at risk of expiring, including those omitted from the lists.
   std::int64_t expiring = 0;
   std::int64_t protected_or_silenced_count = 0;  // those that are protected or silenced, and that `expire` applies to
+  std::int64_t overridden_count = 0;             // the same, for the others whose override allows a longer pause
   detector::FreedStorage frees;
   std::vector<std::string> not_evaluated;  // one sentence for each reason why subscriptions may be missing
 };
@@ -58,8 +62,6 @@ Result<Duration> parse_expiration(std::string_view text);
 ExpirationPreview what_if(const model::Snapshot& snapshot, const results::Evaluation& evaluation, Duration expire,
                           std::size_t max_entries = SIZE_MAX);
 
-// These functions render a preview as text, with unprintable characters escaped, or as JSON.
-std::string what_if_text(const ExpirationPreview& result);
 std::string what_if_json(const ExpirationPreview& result);
 
 }  // namespace tidemark::cleanup

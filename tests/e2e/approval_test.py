@@ -27,7 +27,7 @@ PODS = ["cache-6tqg7r5tvm-blgsd", "cache-6tqg7r5tvm-x2k9p", "cache-6tqg7r5tvm-q7
 SHORT = 3  # seconds; the threshold of tests that only need the subscriptions to be abandoned
 LONG = 15  # seconds; the threshold of tests that must write a plan before it has passed
 TOPIC_DELETION = "delete the topic"
-EXPIRATION_COMMAND = "set-subscription-expiration-time"
+EXPIRATION_PREVIEW = "--what-if expire="
 
 
 @pytest.fixture(scope="module")
@@ -129,7 +129,9 @@ class Namespace:
         return result.out
 
     def apply(self, *arguments, wait="0s"):
-        return self.cleanup("--apply", "--yes", "--wait", wait, *arguments)
+        """A run that waits for the freed bytes also prints their exact number."""
+        exact_sizes = [] if wait == "0s" else ["-v"]
+        return self.cleanup("--apply", "--yes", "--wait", wait, *exact_sizes, *arguments)
 
 
 @pytest.fixture
@@ -203,7 +205,7 @@ def test_each_approved_group_frees_its_predicted_size(namespace, admin, clients)
         assert [group["group"] for group in plan.groups] == ["cache-*", "exporter"]
         assert predicted_and_freed(out) == (first, first)
         assert plan.groups[0]["frees_bytes"] == first == stored - namespace.stored_bytes("clicks")
-        assert ", 1 not approved" in out and EXPIRATION_COMMAND not in out
+        assert ", 1 not approved" in out and EXPIRATION_PREVIEW in out
 
         plan.approve_all()
         out = namespace.apply(wait="60s")
@@ -215,7 +217,7 @@ def test_each_approved_group_frees_its_predicted_size(namespace, admin, clients)
             == stored - first - namespace.stored_bytes("clicks")
             > 0
         )
-        assert EXPIRATION_COMMAND in out
+        assert EXPIRATION_PREVIEW not in out  # `exporter` is no leak
 
 
 @pytest.mark.parametrize("case", ["offline-device", "connected-elsewhere"])
@@ -295,7 +297,7 @@ def test_suspect_is_listed_once_it_has_provably_had_no_consumer(namespace, admin
     assert not early.entries and selected.state(key) == "suspect"
 
     plan = namespace.wait_for_plan({key}, after=LONG)
-    assert time.time() - unloaded >= LONG and "No consumer for at least" in plan.group_of[key]["evidence"]
+    assert time.time() - unloaded >= LONG and re.search("Inactive for.* at least", plan.group_of[key]["evidence"])
     predicted, freed = predicted_and_freed(namespace.apply("--approve", "exporter", wait="60s"))
     assert predicted == freed == stored - namespace.stored_bytes("orders") > 0
 
@@ -454,12 +456,8 @@ def test_topic_deletion_is_announced_even_if_the_plan_did_not_expect_it(namespac
     visitor.unsubscribe()
     plan.approve_all()
 
-    lines = namespace.cleanup().splitlines()
-    warned = [removal for removal, following in zip(lines, lines[1:]) if TOPIC_DELETION in following]
-    assert [local for local in ("alone", "later") if any(namespace.topic(local) in line for line in warned)] == [
-        "alone",
-        "later",
-    ]
+    warned = " ".join(line for line in namespace.cleanup().splitlines() if TOPIC_DELETION in line)
+    assert all(f"{namespace.name}/{local}" in warned for local in ("alone", "later")), warned
     unattended = namespace.apply()
     assert namespace.subscriptions("later") == {"exporter"}, unattended
     confirmed = run_cleanup(namespace.file, "--apply", "--wait", "0s", answer="yes\n")
@@ -496,7 +494,7 @@ def test_consumer_that_returns_after_the_plan_keeps_its_subscription(namespace, 
         confirmed = run_cleanup(namespace.file, "--apply", "--wait", "0s", answer="yes\n")
     assert "acknowledged ranges changed" in out
     assert re.findall(
-        r"/([\w-]+) \[\1\]: the approval does not cover this warning: The topic may have been unloaded", out
+        r"/([\w-]+) \[\1\]: the approval does not cover this risk: The topic may have been unloaded", out
     ) == ["control-unloaded"], out
     assert [local for local in topics if namespace.subscriptions(local)] == returned, confirmed
 

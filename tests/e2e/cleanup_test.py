@@ -19,7 +19,7 @@ ENTRIES = 45  # two closed ledgers and an open one
 NAMES = ["plain", "two\nlines", "a+b", "a b", "50%off", "team/a", "été", "-f", "v1.2"]
 POD = "web-6tqg7r5tvm-blgsd"
 # The subscriptions that the reviewer does not approve, and the risk that the plan must list for each.
-UNAPPROVED = {("history", "archive"): "never have acknowledged"}
+UNAPPROVED = {("history", "archive"): "No acknowledgment is known"}
 
 
 class Scenario:
@@ -192,7 +192,7 @@ def check_cleanup(scenario, folder, route, *credentials):
         if local in expected:
             expected[local] -= plan.frees_bytes((local, name))
 
-    out = cleanup("--apply", "--yes")
+    out = cleanup("--apply", "--yes", "-v")
     assert f"{len(scenario.ordinary)} of {len(plan.entries)} removed, {len(scenario.skipped_by_cleanup)} skipped" in out
     predicted, freed = predicted_and_freed(out)
     assert predicted == freed > 0
@@ -256,7 +256,7 @@ def test_unusual_topics(standalone, admin, clients, tmp_path):
     )
     plan.approve_all()
     planned = sum(map(plan.frees_bytes, plan.entries))
-    result = run_cleanup(file, "--apply", "--yes")
+    result = run_cleanup(file, "--apply", "--yes", "-v")
     print(file.read_text(), result.out)
     assert f"{count} of {count} removed" in result.out, result
     assert predicted_and_freed(result.out) == (planned, planned)

@@ -102,7 +102,8 @@ def test_snapshots_advance_the_deduplication_cursor(site):
 
 def test_expiration_after_a_cleanup(site):
     consumer = site.clients.live(topic_of("leak"), "live")
-    output = site.terminal.remove(wait_action(site, "no_consumer", "--namespace", "acme/leak")["command"], "app")
+    site.terminal.remove(wait_action(site, "no_consumer", "--namespace", "acme/leak")["command"], "app")
+    output = site.terminal.paste(f"tidemark plan {site.terminal.target[0]} --namespace acme/leak --what-if expire=8d")
     command = re.search("pulsar-admin .*", output)[0]
     site.terminal.paste(f"! {command}")  # The placeholder makes it fail.
     assert not site.admin.call("GET", "namespaces/acme/leak/subscriptionExpirationTime")

@@ -1,6 +1,7 @@
 """Runs the commands of docs/tutorial.md, and compares their output with the page and their effect with the broker's own statistics."""
 
 import contextlib
+import json
 import os
 import pathlib
 import pty
@@ -13,7 +14,6 @@ import types
 import pytest
 
 from e2e.infra.client import Admin, get
-from e2e.infra.plan import predicted_and_freed
 from support.processes import free_ports, kill_group, start_process
 from support.program import BUILD_DIR, ROOT
 from support.waiting import wait_until
@@ -173,7 +173,9 @@ def test_tutorial(tmp_path):
             assert missing_lines(documented, output) == [], commands
             assert status == (1 if "5 abandoned" in documented else 0), commands
 
-        assert predicted_and_freed("".join(output for output, _ in results)) == (sum(pinned.values()),) * 2
+        [audit_log] = tmp_path.glob("*/plan.yaml.audit.jsonl")
+        entries = map(json.loads, audit_log.read_text().splitlines())
+        assert sum(entry.get("frees_bytes", 0) for entry in entries) == sum(pinned.values())
         assert closed_ledgers() == {}
         assert sum(admin.stats(topic)["storageSize"] for topic in LIVE) < 5e6
         assert {topic: admin.subscriptions(topic) for topic in (*LIVE, DEAD_LETTERS)} == {

@@ -31,6 +31,8 @@ std::size_t terminal_width(int descriptor) {
   return size.ws_col;
 }
 
+std::size_t width_if_terminal(int descriptor) { return isatty(descriptor) != 0 ? terminal_width(descriptor) : 0; }
+
 report::TableOptions terminal_options() {
   report::TableOptions options;
   if (isatty(STDOUT_FILENO) == 0) return options;

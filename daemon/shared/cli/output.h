@@ -34,6 +34,9 @@ std::unique_ptr<const results::Evaluation> make_listing(const results::Evaluatio
 // Returns the number of columns of the terminal at `descriptor`, or 80 if it does not report a size.
 std::size_t terminal_width(int descriptor);
 
+// Like terminal_width(), but returns 0, which means unlimited, if `descriptor` is not a terminal.
+std::size_t width_if_terminal(int descriptor);
+
 // Returns the table width and color setting that suit standard output.
 report::TableOptions terminal_options();
 

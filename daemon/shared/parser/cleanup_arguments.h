@@ -16,6 +16,7 @@ struct CleanupArguments {
   std::vector<std::string> approve;
   bool compact = false;
   bool apply = false;
+  bool verbose = false;
   bool yes = false;            // do not ask for confirmation
   double rate = 100;           // maximum removals per second
   std::string max_age = "7d";  // an older plan is refused

@@ -150,7 +150,7 @@ void add_tenant_option(CLI::App& command, std::string& tenant) {
 
 CLI::Option* add_prometheus_option(CLI::App& command, ConfigArguments& common) {
   return add_nonempty_option(command, "--prometheus", "URL", common.prometheus,
-                             "Read idle times and trends from the Prometheus that scrapes the cluster");
+                             "Read inactivity and trends from the Prometheus that scrapes the cluster");
 }
 
 void add_config_options(CLI::App& command, ConfigArguments& common) {
@@ -308,7 +308,7 @@ void add_options(CLI::App& command, PlanArguments& plan) {
   add_nonempty_option(command, "--min-bytes", "SIZE", plan.min_bytes, "Leave out the groups that free less, e.g. 100MB")
       ->excludes("--what-if");
   add_choice_option(command, "--format", {"yaml", "json", "text"}, plan.format,
-                    "Output format (default: yaml, or text with --what-if)");
+                    "Output format; text is a list for people (default: yaml, or text with --what-if)");
   add_nonempty_option(command, "--out,-o", "FILE", plan.out, "Output file (default: standard output)");
 }
 
@@ -407,6 +407,7 @@ The web UI is at http://localhost:10920/, and the metrics are at /metrics.)");
   tidemark plan http://localhost:8080 --out plan.yaml
   tidemark plan http://localhost:8080 --subscription 'cache-*' --out plan.yaml
   tidemark plan http://localhost:8080 --owner team-data --out plan.yaml
+  tidemark plan http://localhost:8080 --owner team-data --format text
   tidemark plan http://localhost:8080 --what-if expire=7d
 
 In a GLOB, * matches any text, so 'cache-*' also matches cache-admin. To select
@@ -535,12 +536,12 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
   app.add_flag("--dry-run")->description("Only show what would be removed (the default)")->excludes(apply);
   app.add_flag("--yes", arguments.yes,
                "With --apply, ask nothing, and remove only the groups with `approved: true`, or the matches of "
-               "--approve. Skips subscriptions with a warning that the plan does not show, or whose messages cannot be "
+               "--approve. Skips subscriptions with a risk that the plan does not show, or whose messages cannot be "
                "inspected. Compacts nothing while a bookie is missing")
       ->needs(apply);
   add_glob_list_option(app, "--approve", arguments.approve,
                        "Approve only the subscriptions that match GLOB, and ignore the approvals in the plan file. A "
-                       "pattern like a group's name, such as 'web-*', means only that group. Other wildcards match "
+                       "glob like a group's name, such as 'web-*', means only that group. Other wildcards match "
                        "only generated names, but a lone '*' matches all (repeatable)")
       ->needs("plan");
   add_selection_options(app, arguments.selection);
@@ -557,6 +558,8 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
                       "Web service URL (default: from the configuration, or else the plan)");
   add_nonempty_option(app, "--cluster", "NAME", arguments.common.cluster, "Select a configured cluster by name or URL");
   add_config_options(app, arguments.common);
+  auto* verbose = app.get_option("--verbose");
+  verbose->description("Print every subscription and exact sizes, and log outgoing requests to standard error");
   add_state_option(app, arguments.common,
                    "Check the history that `tidemark serve` saves in this directory (default: the plan's)");
   add_credential_options(app, arguments.common.credentials);
@@ -570,7 +573,8 @@ Exit status:
   0  Every approved subscription was removed, skipped or already gone,
      or there was nothing to do
   1  A step failed or was refused, a bookie is left read-only, or the run
-     stopped early
+     stopped early. For a dry run: the bookie check or a compaction would
+     be refused
   2  Nothing changed: wrong arguments, plan or cluster, or no confirmation
   3  Nothing changed: the cluster did not respond or rejected the credentials)");
   try {
@@ -581,6 +585,7 @@ Exit status:
     std::cerr << "tidemark-cleanup: " << error.what() << "; see tidemark-cleanup --help" << std::endl;
     return kUsage;
   }
+  arguments.verbose = verbose->count() > 0;
   for (int i = 1; i < argc; ++i) arguments.as_given.emplace_back(argv[i]);
   return std::nullopt;
 }

@@ -1,6 +1,6 @@
 // The `plan` command. It evaluates a cluster or a recording and prints a cleanup plan without running it.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
+#include <unistd.h>
 
 #include <filesystem>
 #include <iostream>
@@ -17,9 +17,9 @@
 #include "advice/young_subscriptions.h"
 #include "base/tokens.h"
 #include "base/units.h"
+#include "cleanup/expiration_advice.h"
 #include "cleanup/function_registry.h"
 #include "cleanup/plan_formats.h"
-#include "cleanup/plan_groups.h"
 #include "cleanup/what_if.h"
 #include "daemon/shared/cli/admin_session.h"
 #include "daemon/shared/cli/options.h"
@@ -29,8 +29,10 @@
 #include "daemon/tidemark/commands/commands.h"
 #include "daemon/tidemark/commands/output_file.h"
 #include "daemon/tidemark/commands/plan_output.h"
+#include "daemon/tidemark/commands/plan_summary.h"
 #include "daemon/tidemark/commands/recording_player.h"
 #include "daemon/tidemark/commands/unmatched_selectors.h"
+#include "daemon/tidemark/commands/what_if_text.h"
 #include "history/state_file/state_folder.h"
 #include "report/text/display_text.h"
 
@@ -151,85 +153,6 @@ Result<void> check_each_glob_matches(const model::Selection& selection, const Pl
       .at(selection.members.empty() ? "--subscription" : "--select");
 }
 
-// Formats a size for a column. The plan's summary says when the open ledgers are freed.
-std::string short_size_text(detector::FreedStorage freed) {
-  const std::int64_t after_rollover_bytes = std::exchange(freed.after_rollover_bytes, 0);
-  if (freed.bytes == 0 && after_rollover_bytes > 0) return format_bytes(after_rollover_bytes) + " later";
-  return to_text(freed);
-}
-
-// Prints the plan's largest subscription groups, and the first few reasons why subscriptions were left out.
-void print_plan_overview(const cleanup::Plan& plan) {
-  constexpr std::size_t kMaxGroups = 10;
-  constexpr std::size_t kMaxSkipped = 3;
-  const auto print = [](const std::string& line) { std::cerr << report::escape_unprintable(line) << "\n"; };
-  std::ranges::for_each(cleanup::plan_summary(plan), print);
-  const auto shown = plan.groups | std::views::take(kMaxGroups);
-  std::size_t size_columns = 9;
-  for (const auto& group : shown) size_columns = std::max(size_columns, short_size_text(group.frees).size());
-  for (const auto& group : shown) {
-    // Members of a group with generated names come and go, so a connected one says nothing about the others.
-    const bool is_used_elsewhere = group.connected > 0 && !model::has_generated_names(group.members.front().group);
-    print(fmt::format(
-        "  {:>{}}  {}: {}{}{}{}{}", short_size_text(group.frees), size_columns, group.name,
-        cleanup::describe_group_members(group.members),
-        group.members.front().has_delayed_messages ? ", with delayed messages" : "",
-        is_used_elsewhere ? ". This name has a consumer on " + counted(group.connected, "other topic") : "",
-        group.owner.empty() ? "" : ". Owner: " + group.owner, group.overlap.empty() ? "" : ". " + group.overlap));
-  }
-  if (plan.groups.size() > kMaxGroups) print("  and " + counted(plan.groups.size() - kMaxGroups, "smaller group"));
-  std::map<std::string, std::string_view> skipped;  // counts all partitions of a subscription as one
-  for (const auto& entry : plan.skipped)
-    skipped[fmt::format("{} [{}]", model::without_partition(entry.topic), entry.subscription)] = entry.reason;
-  if (!skipped.empty()) print(fmt::format("Skipped: {}.", skipped.size()));
-  for (const auto& [name, reason] : skipped | std::views::take(kMaxSkipped))
-    print(fmt::format("  {}: {}", name, reason));
-}
-
-// If the plan frees fewer bytes than `tidemark scan` reports as reclaimable, prints both numbers and the reason.
-void print_reclaimable_shortfall(const cleanup::Plan& plan, const results::Evaluation& evaluation, bool has_min_bytes,
-                                 bool is_waiting) {
-  const auto total = evaluation.totals().pinned.reclaimable_bytes.value_or(0);
-  if (plan.frees().bytes >= total) return;
-  std::cerr << fmt::format(
-      "The plan frees {} of the reclaimable {}. The rest belongs to subscriptions that it skips{}.\n",
-      format_bytes(plan.frees().bytes), format_bytes(total), has_min_bytes ? " or that are below --min-bytes" : "");
-  if (!is_waiting && !plan.skipped.empty())
-    std::cerr << "A scan may keep suggesting a skipped subscription. To stop that, silence it.\n";
-}
-
-// Prints how many suspect, idle and unknown subscriptions the default plan omits.
-void print_omitted_subscription_counts(const results::Evaluation& evaluation) {
-  results::StateCounts omitted;
-  // The owner of a subscription that could not be evaluated may be unknown too, so those of all owners count.
-  auto unknown = evaluation.totals().subscriptions.by_state[model::State::kUnknown];
-  evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
-    if (!results::could_be_removed(one) || is_plan_candidate(one)) return;
-    if (evaluation.find_topic(one.topic)->totals.topics.unread_positions > 0) {
-      ++unknown;
-    } else {
-      ++omitted[last_known_state(one)];
-    }
-  });
-  if (const auto unused = std::exchange(omitted[model::State::kUnused], 0); unused > 0) {
-    std::cerr << fmt::format(
-        "Not listed: {} with a chosen name, whose consumer may only be scaled to zero. To select one, pass "
-        "--subscription NAME.\n",
-        counted(unused, "unused subscription"));
-  }
-  std::vector<std::string> counts;
-  for (const auto& state : model::kStates) {
-    if (omitted[state.state] > 0)
-      counts.push_back(counted(omitted[state.state], fmt::format("{} subscription", state.name)));
-  }
-  if (!counts.empty()) {
-    std::cerr << fmt::format(
-        "Not listed: {} that may have had a consumer recently. To select one, pass --subscription NAME.\n",
-        fmt::join(counts, " and "));
-  }
-  if (unknown > 0) std::cerr << counted(unknown, "subscription") << " could not be evaluated. See `tidemark scan`.\n";
-}
-
 // Describes what could not be read, so that an empty plan is not mistaken for a cluster without leaks, or an unchecked
 // subscription for a safe one. The lines are not escaped.
 std::vector<std::string> incomplete_plan_notes(const PlanInput& input) {
@@ -266,10 +189,37 @@ void print_next_step_after_empty_plan(const advice::Situation& situation, bool h
   if (!actions.empty()) std::cerr << report::next_steps_text({actions.data(), 1}, options);
 }
 
+// Says which subscriptions a plan without names leaves out. `listed` has those of the selected owners.
+std::string default_plan_notes(const cleanup::Plan& plan, const results::Evaluation& listed, bool has_owners,
+                               const std::string& wait_note) {
+  std::string text = wait_note.empty() ? "" : wait_note + "\n";
+  if (!has_owners) text += reclaimable_shortfall(plan, listed, !wait_note.empty());
+  text += omitted_subscription_counts(listed);
+  const std::string note = advice::abandonment_note(listed);
+  return note.empty() ? text : text + note + "\n";
+}
+
+// Writes the plan in the requested format, and describes it on standard error. `notes` follow the table of groups. A
+// list in the format `text` is read without standard error, so it repeats the `missed` parts of the cluster.
+Result<void> write_and_describe_plan(const PlanArguments& command, cleanup::Plan& plan, const std::string& notes,
+                                     const std::vector<std::string>& missed) {
+  if (command.format == "text") {
+    const std::size_t width = command.out.empty() ? width_if_terminal(STDOUT_FILENO) : 0;
+    std::string text = plan_overview(plan, {.width = width}) + notes;
+    for (const std::string& line : missed) text += report::escape_unprintable(line) + "\n";
+    return write_plan_report(text, command.out);
+  }
+  const Result<void> written = command.format == "json"
+                                   ? write_plan_report(cleanup::plan_json(plan) + "\n", command.out)
+                                   : write_plan_file(plan, command.out);
+  if (!written) return written;
+  std::cerr << plan_overview(plan, {.width = width_if_terminal(STDERR_FILENO), .lists_all = false}) << notes;
+  std::ranges::for_each(missed, print_note);
+  return {};
+}
+
 // Parses --what-if, such as "expire=7d". Returns an empty value if the option is not given.
 Result<std::optional<Duration>> parse_what_if_expiration(const PlanArguments& command) {
-  if (command.what_if.empty() && command.format == "text")
-    return Error{Errc::kConfig, "--format text needs --what-if; for a plan, use yaml or json"};
   if (command.what_if.empty()) return std::optional<Duration>{};
   constexpr std::string_view kExpire = "expire=";
   if (!command.what_if.starts_with(kExpire)) {
@@ -278,6 +228,20 @@ Result<std::optional<Duration>> parse_what_if_expiration(const PlanArguments& co
   const auto length = cleanup::parse_expiration(std::string_view(command.what_if).substr(kExpire.size()));
   if (!length) return length.error().at("--what-if");
   return std::optional(*length);
+}
+
+// Returns the output of --what-if. It suggests a command only if all of one namespace was just read.
+std::string expiration_preview(const PlanArguments& command, const config::Settings& settings, const PlanInput& input,
+                               const cleanup::PlanOptions& options, Duration expire) {
+  const cleanup::ExpirationPreview preview = cleanup::what_if(*input.snapshot, *input.evaluation, expire);
+  if (command.format == "json") return cleanup::what_if_json(preview) + "\n";
+  std::string text = what_if_text(preview, command.out.empty() ? width_if_terminal(STDOUT_FILENO) : 0);
+  const bool is_one_namespace = command.selection.namespaces.size() == 1 && command.selection.topics.empty();
+  const bool is_complete = !input.has_failed_reads && preview.not_evaluated.empty();
+  if (!is_one_namespace || !is_complete || !command.from.file.empty()) return text;
+  const detector::Silences silences(thresholds_from_settings(settings).silences);
+  return text + cleanup::expiration_advice(command.selection.namespaces.front(), *input.snapshot, *input.evaluation,
+                                           silences, options);
 }
 
 }  // namespace
@@ -306,7 +270,7 @@ int run(const PlanArguments& command) {
   options->origins = std::move(*origins);
   if (auto writable = OutputFile::check(command.out, {command.from.file, config_file}); !writable)
     return fail(writable.error());
-  const PlanOutput output = *expire || command.format == "json" ? PlanOutput::kReport : PlanOutput::kPlanFile;
+  const PlanOutput output = *expire || command.format != "yaml" ? PlanOutput::kReport : PlanOutput::kPlanFile;
   if (const auto checked = check_plan_output(output, command.out); !checked) return fail(checked.error());
   auto input = recorded ? replay_recording(command, settings, filter) : scan_cluster(*given, filter);
   if (!input) return recorded ? report_replay_error(input.error()) : fail(input.error());
@@ -320,11 +284,9 @@ int run(const PlanArguments& command) {
     for (const std::string& warning : unmatched_selector_warnings(settings, *input->snapshot, *input->evaluation))
       print_note("Warning: " + warning);
   }
-  const bool json = command.format == "json";
   if (*expire) {
-    const auto result = cleanup::what_if(*input->snapshot, *input->evaluation, **expire);
     const auto written =
-        write_plan_report(json ? cleanup::what_if_json(result) + "\n" : cleanup::what_if_text(result), command.out);
+        write_plan_report(expiration_preview(command, settings, *input, *options, **expire), command.out);
     return written ? status() : fail(written.error());
   }
   if (const auto matched = check_each_glob_matches(selection, *input); !matched) return fail(matched.error());
@@ -339,20 +301,12 @@ int run(const PlanArguments& command) {
   const results::Evaluation& listed = listing ? *listing : *input->evaluation;
   const std::string wait_note = selection.has_names() ? "" : cleanup::reconnect_wait_note(*input->snapshot, listed);
   if (!wait_note.empty()) plan.notes.push_back(wait_note);
-  const Result<void> written =
-      json ? write_plan_report(cleanup::plan_json(plan) + "\n", command.out) : write_plan_file(plan, command.out);
-  if (!written) return fail(written.error());
-  print_plan_overview(plan);
-  for (const auto& line : missed) print_note(line);
   if (const auto& outage = input->evaluation->outage)
-    print_note(fmt::format("{} First, {}.", outage->cause, outage->remedy));
-  if (!selection.has_names()) {
-    if (!wait_note.empty()) std::cerr << wait_note << "\n";
-    if (!listing) print_reclaimable_shortfall(plan, listed, options->min_bytes > 0, !wait_note.empty());
-    print_omitted_subscription_counts(listed);
-    const std::string note = advice::abandonment_note(listed);
-    if (!note.empty()) std::cerr << note << "\n";
-  }
+    missed.push_back(fmt::format("{} First, {}.", outage->cause, outage->remedy));
+  const std::string notes =
+      selection.has_names() ? "" : default_plan_notes(plan, listed, listing != nullptr, wait_note);
+  if (const auto written = write_and_describe_plan(command, plan, notes, missed); !written)
+    return fail(written.error());
   if (plan.groups.empty()) {
     const advice::Invocation no_connection;
     print_next_step_after_empty_plan({.snapshot = *input->snapshot,
@@ -365,8 +319,7 @@ int run(const PlanArguments& command) {
   }
   std::error_code ignored;
   if (command.format == "yaml" && std::filesystem::is_regular_file(command.out, ignored)) {
-    std::cerr << "To leave a needed subscription out of future plans, see docs/configuration.md#owners-and-silences.\n"
-              << "\nNothing is approved yet. Next, decide on each group; nothing is removed until you confirm:\n"
+    std::cerr << "Nothing is approved yet. Next, decide on each group; nothing is removed until you confirm:\n"
               << "  tidemark-cleanup " << report::quote_for_shell(command.out) << " --apply"
               << (plan.reached_bookie_admin_api ? " --compact" : "") << connection_options(command.common) << "\n";
   }

@@ -10,7 +10,7 @@
 
 namespace tidemark::daemon {
 
-// Only a plan in YAML has a place for keeps. A report is a plan in JSON, or the result of --what-if.
+// Only a plan in YAML has a place for keeps. A report is a plan in JSON or text, or the result of --what-if.
 enum class PlanOutput : std::uint8_t { kPlanFile, kReport };
 
 // Checks that `output` may replace `file`, so that the command can fail before it scans. Changes nothing.

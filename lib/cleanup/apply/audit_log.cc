@@ -106,12 +106,14 @@ Result<AuditLog> AuditLog::open(const std::string& path, const std::string& url)
 }
 
 Result<void> AuditLog::write(std::string_view event, const PlannedRemoval& removal, const PlannedCursor& cursor,
-                             std::string_view reason) {
+                             std::string_view reason, const std::optional<detector::FreedStorage>& frees) {
   formats::JsonWriter json;
   begin_entry(json, event);
   json.member("topic", cursor.topic);
   json.member("subscription", removal.subscription);
+  json.member("owner", formats::or_null(removal.owner));
   json.member("position", cursor.position_text());
+  if (frees) write_members(json, *frees);
   if (!reason.empty()) json.member("reason", reason);
   return end_entry(json);
 }

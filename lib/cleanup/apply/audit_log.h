@@ -43,9 +43,9 @@ class AuditLog {
   // Opens or creates the file and locks it against a concurrent run. Every entry includes `url`.
   static Result<AuditLog> open(const std::string& path, const std::string& url);
 
-  // Appends an entry and waits until it is on disk. `reason` may be empty.
+  // Appends an entry and waits until it is on disk. `reason` may be empty. `frees` is set only after a removal.
   Result<void> write(std::string_view event, const PlannedRemoval& removal, const PlannedCursor& cursor,
-                     std::string_view reason);
+                     std::string_view reason, const std::optional<detector::FreedStorage>& frees = {});
   // Appends an entry for a request to `bookie` ("host:port") with the body `request`, which may be empty.
   Result<void> write(std::string_view event, std::string_view bookie, std::string_view request);
   // Records that a bookie's disk is full. Later runs get this entry from read_bookie_records().

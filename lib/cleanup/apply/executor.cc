@@ -64,9 +64,9 @@ struct ExecutionState {
   bool must_check(const PlannedRemoval& removal) const { return removal.approved || is_dry_run(); }
 
   void audit(std::string_view event, const PlannedRemoval& removal, const PlannedCursor& cursor,
-             std::string_view reason) {
+             std::string_view reason, const std::optional<detector::FreedStorage>& frees = {}) {
     if (is_dry_run()) return;
-    if (const auto written = options.write->audit->write(event, removal, cursor, reason); !written)
+    if (const auto written = options.write->audit->write(event, removal, cursor, reason, frees); !written)
       summary.stopped = written.error();
   }
 
@@ -300,20 +300,39 @@ class TopicCleanup {
     }
   }
 
-  // Computes the bytes that each removal of the batch frees on the partition `view`, and adds them to its outcome. The
-  // sizes in the plan are out of date if a subscription was kept or the topic has grown.
-  void predict_freed_bytes(const model::Snapshot& snapshot, const model::TopicView& view) {
-    std::vector<std::string_view> order;
+  // The subscriptions that count as removed from one partition since it was read.
+  struct RemovalOrder {
+    std::vector<std::string_view> names;
+    std::map<std::size_t, Outcome*> outcomes;  // of the current batch, by index in `names`
+  };
+
+  RemovalOrder removal_order(const model::TopicView& view) {
+    RemovalOrder order;
     for (const auto name : assumed_removed_) {
-      if (model::find_cursor(view, name) != nullptr) order.push_back(name);
+      if (model::find_cursor(view, name) != nullptr) order.names.push_back(name);
     }
-    std::map<std::size_t, Outcome*> outcomes;  // by index in `order`
     for (auto& [removal, outcome] : batch_) {
       const auto* cursor = model::find_cursor(view, removal->subscription);
       if (cursor == nullptr || !outcome.passed_checks()) continue;
-      outcomes[order.size()] = &outcome;
-      order.push_back(removal->subscription);
+      order.outcomes[order.names.size()] = &outcome;
+      order.names.push_back(removal->subscription);
     }
+    return order;
+  }
+
+  // Returns what a removal that is not in the batch yet frees on one partition. The audit log cannot wait for the
+  // batch's end.
+  detector::FreedStorage freed_by_next_removal(const PlannedRemoval& removal, const PlannedCursor& cursor) {
+    const model::TopicView& view = *checked_views_.at(cursor.topic);
+    std::vector<std::string_view> order = removal_order(view).names;
+    order.push_back(removal.subscription);
+    return detector::freed_in_order(topic_.snapshot(), &view, order).back();
+  }
+
+  // Computes the bytes that each removal of the batch frees on the partition `view`, and adds them to its outcome. The
+  // sizes in the plan are out of date if a subscription was kept or the topic has grown.
+  void predict_freed_bytes(const model::Snapshot& snapshot, const model::TopicView& view) {
+    const auto [order, outcomes] = removal_order(view);
     const auto freed = detector::freed_in_order(snapshot, &view, order);
     std::set<std::string_view> removed;
     detector::FreedStorage by_removed;
@@ -341,7 +360,9 @@ class TopicCleanup {
       if (!is_first_partition && has_batch_ended()) objection = check_again(removal, remaining.first(1));
       is_first_partition = false;
       Outcome outcome = objection ? *objection : unsubscribe(removal, remaining);
-      run_.audit(outcome.event(), removal, cursor, outcome.detail);
+      std::optional<detector::FreedStorage> frees;
+      if (outcome.kind == Outcome::kRemoved) frees = freed_by_next_removal(removal, cursor);
+      run_.audit(outcome.event(), removal, cursor, outcome.detail, frees);
       if (outcome.kind == Outcome::kGone) continue;
       if (outcome.kind != Outcome::kRemoved) {
         if (removed == 0) return outcome;

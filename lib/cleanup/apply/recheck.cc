@@ -274,7 +274,7 @@ void check_cautions_were_shown(const CautionWarnings& found, const PlannedRemova
     if (removing.was_shown(caution, removal)) continue;
     result.warnings.insert(warning);
     result.guards.push_back(
-        GuardResult::unknown("the approval does not cover this warning: " + warning, BlindSpot::kUnseenCaution));
+        GuardResult::unknown("the approval does not cover this risk: " + warning, BlindSpot::kUnseenCaution));
   }
 }
 

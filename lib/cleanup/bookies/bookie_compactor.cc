@@ -332,9 +332,9 @@ Result<bool> BookieCompactor::wait_for_gc_to_end(const BookieReading& since, Dur
       context_->report_progress(name_, "writable again, and still compacting");
       return false;
     }
-    if (waited % kProgressInterval == Duration{0})
-      context_->report_progress(name_, fmt::format("still compacting after {}, {:.0f}% full", format_duration(waited),
-                                                   100 * current.disk_usage_ratio()));
+    if (waited % kProgressInterval == Duration{0} && context_->report_status)
+      context_->report_status(name_, fmt::format("still compacting after {}, {:.0f}% full", format_duration(waited),
+                                                 100 * current.disk_usage_ratio()));
   }
 }
 

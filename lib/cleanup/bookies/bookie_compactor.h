@@ -26,6 +26,8 @@ struct CompactionContext {
   std::function<bool(Duration)> sleep;  // returns false after Ctrl-C
   // Receives the name of a bookie and what it is doing. Neither is escaped.
   std::function<void(const std::string& bookie, const std::string& activity)> report_progress;
+  // Like `report_progress`, but is called again and again during a compaction. May be empty.
+  std::function<void(const std::string& bookie, const std::string& status)> report_status = {};
 
   // Sleeps, and returns kCancelled after Ctrl-C.
   Result<void> pause(Duration length) const;

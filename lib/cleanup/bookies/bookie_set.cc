@@ -169,8 +169,7 @@ std::set<std::string> BookieSet::missing_bookies() const {
 
 GuardResult BookieSet::missing_bookie_guard() const {
   if (!context_->is_unattended) return GuardResult::safe();
-  if (!missing_bookies().empty())
-    return GuardResult::unknown("a bookie is missing, and --yes does not accept that risk");
+  if (!missing_bookies().empty()) return GuardResult::unknown("--yes allows no compaction while a bookie is missing");
   if (omitted_missing_bookies_) return GuardResult::safe();
   return GuardResult::unknown("a bookie may be missing: " + omitted_missing_bookies_.error().text());
 }
@@ -264,7 +263,7 @@ GuardResults BookieSet::removal_guards(bool plan_had_admin_api) const {
     GuardResult guard = bookie.removal_guard();
     if (guard.is_safe() && bookie.safety_check().compacts_automatically) {
       guard = missing_bookie_guard();
-      guard.reason.insert(0, "it would compact on its own after a removal, while ");
+      guard.reason.insert(0, "A removal would make it compact on its own, but ");
     }
     guard.reason.insert(0, bookie.name() + ": ");
     guards.push_back(std::move(guard));

@@ -245,8 +245,7 @@ class CompactionSafetyRules {
         (max_usage_after_compaction() - limits_.writable_below) * total_bytes() * limits_.max_live_share;
     return fmt::format(
         "A compaction can take the disk past {0:.0f}%, and the bookie then stays read-only until it is below {1:.0f}%. "
-        "Set diskUsageLwmThreshold={3} and restart the bookie, or remove up to {2} more of its topic data. "
-        "Data that is already deleted counts toward that amount.",
+        "Set diskUsageLwmThreshold={3} and restart the bookie, or remove up to {2} more of its topic data.",
         100 * limits_.read_only_above, 100 * limits_.writable_below, size_text(missing), limits_.read_only_above);
   }
 

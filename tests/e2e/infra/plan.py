@@ -10,8 +10,8 @@ def key_of(entry):
 
 
 def predicted_and_freed(output):
-    """Returns the two byte counts in the summary of `tidemark-cleanup --apply`."""
-    return tuple(map(int, re.findall(r"(?m)^(?:Predicted|Freed): +(\d+)", output)))
+    """Returns the two byte counts in the summary of `tidemark-cleanup --apply -v`."""
+    return tuple(map(int, re.search(r"(?m)^In bytes: (\d+) predicted, (\d+) freed\.$", output).groups()))
 
 
 class Plan:

@@ -47,7 +47,8 @@ class Terminal:
         )
         print(f"$ {command}\n{done.stdout[:1500]}{done.stderr[:1500]}")
         reports_problem = (command.split()[1], done.returncode) in {("scan", 1), ("check", 1)}
-        assert done.returncode == 0 or reports_problem
+        is_dry_run = command.startswith("tidemark-cleanup") and "--apply" not in command
+        assert done.returncode == 0 or reports_problem or (is_dry_run and "Cannot compact" in done.stdout)
         return done.stdout + done.stderr if command.startswith("tidemark plan") else done.stdout
 
     def remove(self, plan_command, name):

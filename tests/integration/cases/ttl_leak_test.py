@@ -67,7 +67,7 @@ def test_subscription_is_planned_for_removal_only_if_nothing_but_the_ttl_moves_i
     assert poll.verdict() == ("abandoned" if expected else "idle")
     entries = run("plan", "--from", poll.file, "--format", "json").json()["remove"]
     assert [entry["subscription"] for entry in entries] == ["mapper"] * expected
-    assert all("The age is an estimate" in " ".join(entry["risks"]) for entry in entries)
+    assert all("The inactivity is an estimate" in " ".join(entry["risks"]) for entry in entries)
 
 
 def ttl_broker():
@@ -122,4 +122,4 @@ def test_cleanup_tolerates_ttl_expiry_since_the_plan_but_skips_after_a_consumer_
         poll.now = int(time.time() * 1000) - shift_ms
         edit(poll)
         serve(broker, poll, shift_ms)
-        assert f"[1/1] {expected}" in cleanup.run().out
+        assert f"\n{expected} " in cleanup.run().out

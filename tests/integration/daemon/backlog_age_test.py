@@ -27,7 +27,7 @@ def test_suspect_is_a_warning_but_is_not_planned_one_minute_after_a_broker_resta
         plan = run("plan", broker.url, "--format", "json", *options(FAST))
         assert plan.json()["remove"] == []
         assert re.search(r"The plan is waiting for 1 subscription .* The wait ends in 5[89]m", plan.err), plan
-        assert "The plan frees 0 B of the reclaimable 40.0 kB" in plan.err
+        assert "The scan counts 40.0 kB more as reclaimable" in plan.err
         text = explain(broker, "gone")
         assert "Backlog: 120 entries, at least 3" in text and "--subscription gone --skip-in-use" in text, text
         assert "The plan waits an hour" in text
@@ -94,12 +94,11 @@ def test_the_reclaimable_total_survives_the_loss_of_the_state(minutes):
             assert (row["plannable"], row["reclaimable_bytes"]) == (minutes > 60, 20000)
 
 
-def test_plan_that_skips_a_subscription_reports_both_freed_and_reclaimable_bytes():
+def test_plan_that_skips_a_subscription_reports_how_much_more_is_reclaimable():
     with Broker([Topic(name, abandoned("gone"), live()) for name in ("orders", "unread")]) as broker:
         broker.override(topic_path("unread", "internal-info"), status=500)
         assert scan(broker.url).json()["storage"]["reclaimable_bytes"] == 40000
         notes = run("plan", broker.url, *options(FAST)).err
-        assert (
-            "The plan frees 20.0 kB of the reclaimable 40.0 kB. The rest belongs to subscriptions that it skips"
-            in notes
-        ), notes
+        assert "The scan counts 20.0 kB more as reclaimable, for subscriptions that this plan leaves out." in notes, (
+            notes
+        )

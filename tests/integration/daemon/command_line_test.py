@@ -51,7 +51,6 @@ class Usage(unittest.TestCase):
         url = "http://broker:8080"
         self.assert_rejected(run("explain", url, "acme/shop/orders", "gone"), "the URL comes last")
         self.assert_rejected(run("explain", "acme/shop/orders", url), "explain TOPIC SUBSCRIPTION URL")
-        self.assert_rejected(run("plan", url, "--format", "text"), "--format text needs --what-if")
         for wrong in ("prometheus:9090", "pulsar://prometheus:6650"):
             self.assert_rejected(
                 run("scan", url, "--prometheus", wrong), "tidemark: --prometheus: ", "e.g. http://HOST:9090"
@@ -285,7 +284,7 @@ class Check(unittest.TestCase):
             broker.override(BROKER_STATS, status=401)
             result = run("check", broker.url)
         self.assertEqual(result.code, 1, result)
-        self.assertIn("no subscription can be evaluated", result.out)
+        self.assertIn("the state of every subscription is unknown", result.out)
 
     def test_unreachable_cluster_exits_with_3(self):
         url = refusing_url()

@@ -532,13 +532,14 @@ def test_expiration_preview_has_the_same_subscriptions_and_sizes_in_text_json_an
     expired = [cursor for cursor in CURSORS if cursor.state != "ok" and cursor.name != PROTECTED]
     text = cluster.run("plan", "--what-if", "expire=2d").out
     assert (
-        f"It puts {len(FINDINGS)} of {len(SUBSCRIPTIONS)} subscriptions at risk." in text
+        f"It can delete {len(FINDINGS)} of {len(SUBSCRIPTIONS)} subscriptions." in text
         and f"would free {size(freed(expired))}." in text
     )
-    assert "delete 2 protected or silenced subscriptions" in text
-    assert sorted(re.findall(r"^  (\S+) \[(\S+)\]: (\w+),.* pins ([\d.]+ kB)", text, re.M)) == sorted(
-        (*key, row.state, size(row.pinned)) for key, row in FINDINGS.items()
-    )
+    assert "delete 2 silenced, protected or overridden subscriptions" in text
+    listed = Counter()
+    for name, count in re.findall(r"^[a-z][a-z, ]*?  +(\S+)(?: \((\d+)\))?  +acme/", text, re.M):
+        listed[name] += int(count or 1)
+    assert listed == Counter(GROUP if name in WEB else name for _, name in FINDINGS)
     for preview in (
         cluster.run("plan", "--what-if", "expire=2d", "--format", "json").json(),
         cluster.api("what-if", expire="2d"),

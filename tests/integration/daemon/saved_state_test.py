@@ -53,7 +53,7 @@ class StateIsUsed(SavedState):
             result.err, rf"tidemark: {self.file}: using the history that the daemon saved \S+( \S+)? ago\n"
         )
         self.assertIn("1 subscription in 1 group. Approving all would free 20.0 kB.", result.err)
-        self.assertNotIn("age is an estimate", result.out)
+        self.assertNotIn("inactivity is an estimate", result.out)
         self.assertIn(
             '{subscription: "gone", topic: "persistent://acme/shop/orders", keep: false, state: "abandoned",',
             result.out,
@@ -63,7 +63,7 @@ class StateIsUsed(SavedState):
         """The broker's timestamps would prove that time, but the topic reload has reset them."""
         result = self.run_command("plan")
         self.assertIn("1 subscription in 1 group.", result.err)
-        self.assertIn("age is an estimate", result.out)
+        self.assertIn("inactivity is an estimate", result.out)
 
     def test_scan_reports_the_same_ages_as_the_daemon(self):
         known = cursor(self.running.wait_states(gone="abandoned"))

@@ -104,7 +104,7 @@ TEST_CASE("the plan shows a risk for a group if removing any of its subscription
   std::string risk;
   SECTION("unconfirmed age") {
     last.relies_on_estimate = true;
-    risk = "For 1 of 3: The age is an estimate";
+    risk = "For 1 of 3: The inactivity is an estimate";
   }
   SECTION("its consumer has returned before") {
     last.longest_pause_ms = 7200000;
@@ -266,7 +266,7 @@ TEST_CASE("an unloaded topic is planned only after a lookup of its shadow topics
   Cluster cluster;
   const auto partition = kTopic + "-partition-0";
   cluster.topic(partition, {leftover(partition, "billing", /*entry=*/3)}).loaded = model::Loaded::kNo;
-  CHECK(contains(cluster.plan().skipped.at(0).reason, "may be the source of a shadow topic"));
+  CHECK(contains(cluster.plan().skipped.at(0).reason, "not checked for being the source of a shadow topic"));
   SECTION("the lookup found none") { cluster.options.lookups[kTopic] = {}; }
   SECTION("a recording has no lookups") { cluster.options.require_metadata = false; }
   CHECK(names_of(cluster.plan()) == Names{"billing"});
@@ -386,19 +386,19 @@ TEST_CASE("a plan that is cut off at any byte is rejected") {
     CHECK(parse_plan(text.substr(0, size), "plan").has_error());
 }
 
-TEST_CASE("expiration_advice suggests an expiration time only if every subscription is connected and unprotected") {
+TEST_CASE("expiration_advice suggests an expiration time only if no subscription may have to stay") {
   Cluster cluster;
-  cluster.topic(kTopic, {report_samples::cursor(kTopic, "live", State::kOk)});
+  cluster.topic(kTopic, {report_samples::cursor(kTopic, "live", State::kOk)}).loaded = model::Loaded::kYes;
   cluster.snapshot.defaults.expiration_minutes = 0;
   auto& live = cluster.verdicts[0];
   live.connection = model::Connection::kConnected;
   detector::Silences silences;
   const auto advice = [&] {
     return expiration_advice("acme/orders", cluster.snapshot,
-                             testing::build_evaluation(cluster.verdicts, cluster.snapshot), silences);
+                             testing::build_evaluation(cluster.verdicts, cluster.snapshot), silences, cluster.options);
   };
   CHECK(contains(advice(), "-t MINUTES acme/orders\n"));
-  SECTION("caught up without a consumer") { live.connection = model::Connection::kIdle; }
+  SECTION("periodic") { live.longest_pause_ms = Duration{std::chrono::days{7}}.count(); }
   SECTION("consumers unknown") { live.connection = model::Connection::kUnknown; }
   SECTION("protected") { live.expiration_protection = Protection::kDeadLetter; }
   SECTION("silenced") {

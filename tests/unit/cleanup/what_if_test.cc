@@ -1,5 +1,6 @@
 #include "cleanup/what_if.h"
 
+#include "daemon/tidemark/commands/what_if_text.h"
 #include "pulsar/retention/protection.h"
 #include "support/build_evaluation.h"
 #include "support/catch.h"
@@ -86,7 +87,7 @@ ExpiringSubscription only(const ExpirationPreview& result, Expiry expiry) {
 }
 
 bool mentions(const ExpirationPreview& result, std::string_view text) {
-  return what_if_text(result).find(text) != std::string::npos;
+  return daemon::what_if_text(result, /*width=*/0).find(text) != std::string::npos;
 }
 
 }  // namespace
@@ -104,8 +105,8 @@ TEST_CASE("the expiration preview gives an expiry date for every subscription wi
   CHECK(only(result, Expiry::kNow).expires_ms == 100 * kDay);
   CHECK(only(result, Expiry::kLater).expires_ms == 106 * kDay);
   CHECK(result.frees.bytes == 100);
-  CHECK(mentions(result, "It puts 2 of 3 subscriptions at risk."));
-  CHECK(mentions(result, "can expire on 1970-04-17 at 00:00 UTC"));
+  CHECK(mentions(result, "It can delete 2 of 3 subscriptions."));
+  CHECK(mentions(result, "1970-04-17 00:00 UTC"));
   CHECK_FALSE(mentions(result, "Do not set"));
 }
 
@@ -136,11 +137,11 @@ TEST_CASE("the expiration preview applies the same conditions as the broker") {
     cluster.verdicts[0].connection = model::Connection::kUnknown;
     cluster.verdicts[0].state = State::kUnknown;
     CHECK(only(cluster.expire_after_days(8), Expiry::kUnknown).expires_ms == 106 * kDay);
-    CHECK(mentions(cluster.expire_after_days(8), "Incomplete: 1 of 1 topic could not be evaluated"));
+    CHECK(mentions(cluster.expire_after_days(8), "Incomplete: 1 of 1 topic could not be read"));
   }
   SECTION("internal cursors are left out") {
     cluster.verdicts[0].kind = model::CursorKind::kReplicator;
-    CHECK_FALSE(mentions(cluster.expire_after_days(1), "[job]"));
+    CHECK_FALSE(mentions(cluster.expire_after_days(1), " job "));
   }
 }
 
@@ -168,7 +169,7 @@ TEST_CASE("the expiration preview lists a partitioned subscription once, with it
   const auto result = all.expire_after_days(40);
   CHECK(only(result, Expiry::kLater).topic == kTopic);
   CHECK(only(result, Expiry::kLater).expires_ms == 109 * kDay);
-  CHECK(mentions(result, "(2 of 3 partitions)"));
+  CHECK(mentions(result, "Some partitions have a consumer."));
   CHECK(result.protected_or_silenced_count == 1);
   CHECK(all.expire_after_days(31).frees.bytes == 200);
   CHECK(all.expire_after_days(10).frees.bytes == 400);
@@ -181,16 +182,22 @@ TEST_CASE("the expiration preview warns about protected and silenced subscriptio
   SECTION("silenced") {
     cluster.add("yearly", {.state = State::kOk, .inactive_days = days});
     cluster.verdicts[0].silence = model::Silence{.reason = "read once a year"};
-    CHECK(mentions(cluster.expire_after_days(7), "; silenced: read once a year\n"));
+    CHECK(mentions(cluster.expire_after_days(7), "Silenced: read once a year.\n"));
+  }
+  SECTION("overridden") {
+    cluster.add("monthly", {.state = State::kIdle, .inactive_days = days});
+    cluster.verdicts[0].allowed_pause_ms = Duration{std::chrono::days{35}}.count();
+    CHECK(mentions(cluster.expire_after_days(7), "\noverridden  monthly"));
+    CHECK_FALSE(mentions(cluster.expire_after_days(40), "Do not set"));
   }
   SECTION("protected") {
     cluster.topic->name += "-DLQ";
     cluster.add("inspector", {.state = State::kIdle, .inactive_days = days});
-    CHECK(mentions(cluster.expire_after_days(7), "; protected: "));
+    CHECK(mentions(cluster.expire_after_days(7), "Protected: "));
     CHECK(cluster.expire_after_days(7).frees.bytes == 0);
   }
-  CHECK(what_if_text(cluster.expire_after_days(7))
-            .starts_with("Do not set this expiration time: it would delete 1 protected"));
+  CHECK(daemon::what_if_text(cluster.expire_after_days(7), /*width=*/0)
+            .starts_with("Do not set this expiration time: it would delete 1 silenced, protected or overridden"));
 }
 
 TEST_CASE("max_entries shortens the lists of the expiration preview but does not change its totals") {

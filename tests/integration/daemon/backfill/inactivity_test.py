@@ -279,7 +279,7 @@ def test_plan_lists_an_estimated_age_as_a_risk(prometheus):
         # The time since the restart is confirmed, and exceeds one minute.
         for abandoned_after, estimated in (("5h", True), ("1m", False)):
             [entry] = plan("--abandoned-after", abandoned_after)["remove"]
-            assert (entry["subscription"], any("age is an estimate" in risk for risk in entry["risks"])) == (
+            assert (entry["subscription"], any("inactivity is an estimate" in risk for risk in entry["risks"])) == (
                 "gone",
                 estimated,
             )

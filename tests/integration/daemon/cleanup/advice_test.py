@@ -1,16 +1,18 @@
 """The disk estimate, the prevention advice and the expiration command."""
 
 import json
+import shlex
 
 import pytest
 
-from integration.daemon.cleanup.plan_file import PODS, LongTopic, abandoned, after_removal, live
+from integration.daemon.cleanup.plan_file import PODS, LongTopic, abandoned, live
 from support.daily_topic import DailyTopic
 from support.fake_bookie import Bookie
 from support.fake_broker import BROKER_STATS, NAMESPACE, TOPOLOGY, Subscription, Topic, topic_name
 from support.program import run
 
 EXPIRATION = "pulsar-admin namespaces set-subscription-expiration-time"
+PREVIEW = "--what-if expire="
 
 
 @pytest.mark.parametrize("urls_list_it", [True, False], ids=["in the URLs", "omitted from the URLs"])
@@ -76,16 +78,16 @@ def test_plan_and_dry_run_promise_only_the_bytes_without_the_admin_api(cleanup, 
 
 def test_plan_says_that_disk_usage_cannot_be_estimated_without_bookies(cleanup):
     cleanup.plan()
-    assert "Disk usage cannot be estimated" in cleanup.summary
+    assert "The effect on the disks is unknown" in cleanup.summary
 
 
 @pytest.mark.parametrize(
     "name, advice",
     [
-        (PODS[0], "one shared subscription name"),
+        (PODS[0], "a fixed subscription name"),
         ("export-20250101", "for every run of a job"),
         ("test", "For tests and debugging"),
-        ("billing", "when an application is retired"),
+        ("billing", "When you retire an application"),
     ],
 )
 def test_prevention_advice_depends_on_the_kind_of_subscription_name(cleanup, name, advice):
@@ -93,48 +95,61 @@ def test_prevention_advice_depends_on_the_kind_of_subscription_name(cleanup, nam
     assert advice in group["prevention"] and advice in cleanup.apply(removed=1)
 
 
-def test_expiration_policy_is_suggested_only_after_the_removals_and_where_no_idle_subscription_remains(cleanup):
-    cleanup.plan(
-        Topic("orders", abandoned("gone"), live()),
-        Topic("books", abandoned("gone"), Subscription("monthly"), ns="acme/books"),
-    )
-    assert EXPIRATION not in cleanup.summary + cleanup.file.read_text() + cleanup.run().out
-    assert [line.strip() for line in cleanup.apply(removed=2).splitlines() if EXPIRATION in line] == [
-        f"{EXPIRATION} -t MINUTES {NAMESPACE}"
-    ]
+def leaking(**more):
+    return Topic("orders", *map(abandoned, PODS), live(), **more)
 
 
-# Topics outside the plan, each with a subscription that an expiration policy could delete.
-LEFT = {
+def preview(broker, *arguments):
+    return run("plan", broker.url, "--namespace", NAMESPACE, "--what-if", "expire=8d", *arguments).out
+
+
+def test_cleanup_suggests_a_preview_where_clients_leak_and_the_preview_has_the_command(cleanup):
+    cleanup.plan(leaking(), Topic("books", abandoned("gone"), live(), ns="acme/books"))
+    assert PREVIEW not in cleanup.summary + cleanup.file.read_text() + cleanup.run().out
+    out = cleanup.apply(removed=4)
+    [command] = [shlex.split(line) for line in out.splitlines() if PREVIEW in line]
+    assert EXPIRATION not in out and run(*command[1:]).out.endswith(f"  {EXPIRATION} -t MINUTES {NAMESPACE}\n")
+
+
+def test_keep_that_is_newer_than_the_plan_stops_the_command(cleanup, broker):
+    cleanup.plan(leaking())
+    broker.topics.append(MUST_STAY["marked"])
+    [command] = [shlex.split(line) for line in cleanup.apply(removed=3).splitlines() if PREVIEW in line]
+    out = run(*command[1:]).out
+    assert out.startswith("Do not set") and EXPIRATION not in out
+
+
+# Topics beside the leak, each with a subscription that an expiration policy must not delete.
+MUST_STAY = {
+    "marked": Topic("other", abandoned("monthly", properties={"tidemark.keep": "monthly"})),
     "connected and marked": Topic(
         "other", Subscription("monthly", consumers=1, properties={"tidemark.keep": "monthly"})
     ),
-    "caught up": Topic("other", Subscription("monthly", idle_days=5)),
-    "idle": Topic("other", Subscription("nightly", backlog=5)),
     "unloaded": Topic("other", Subscription("monthly"), parked=True),
     "dead letters": Topic("orders-DLQ", abandoned("parked")),
     "connected to dead letters": Topic("orders-DLQ", live()),
 }
 
 
-@pytest.mark.parametrize("case", LEFT)
-def test_expiration_policy_is_not_suggested_if_it_endangers_a_subscription_outside_the_plan(cleanup, broker, case):
-    broker.topics.append(LEFT[case])
+@pytest.mark.parametrize("case", MUST_STAY)
+def test_preview_has_no_command_if_a_subscription_may_have_to_stay(broker, case):
+    broker.topics = [leaking(), MUST_STAY[case]]
     broker.loaded = {topic.local for topic in broker.topics if not topic.parked}
-    cleanup.plan(arguments=["--topic", topic_name("orders")])
-    assert EXPIRATION not in cleanup.apply(removed=1)
+    assert EXPIRATION not in preview(broker) + preview(broker, "--topic", topic_name("orders"))
 
 
-def test_expiration_policy_is_not_suggested_if_a_subscription_is_silenced_even_if_connected(cleanup, broker, tmp_path):
-    config = tmp_path / "tidemark.yml"
-    config.write_text("silences: [{subscription: billing, reason: monthly}]\n")
-    cleanup.plan(arguments=["--config", config])
-    assert EXPIRATION not in cleanup.apply(removed=1)
-
-
-def test_expiration_policy_is_not_suggested_while_an_unapproved_subscription_remains(cleanup):
-    cleanup.plan(Topic("orders", abandoned("gone"), abandoned("monthly")), approve=False)
-    assert EXPIRATION not in cleanup.apply("--approve", "gone", removed=1, waiting=1)
+@pytest.mark.parametrize(
+    "setting",
+    [
+        "silences: [{subscription: live, reason: monthly}]",
+        "detect: {overrides: [{subscription: live, abandoned_after: 35d}]}",
+    ],
+    ids=["silence", "override"],
+)
+def test_preview_has_no_command_if_the_configuration_keeps_a_connected_subscription(broker, tmp_path, setting):
+    broker.topics = [leaking()]
+    (tmp_path / "tidemark.yml").write_text(setting)
+    assert EXPIRATION in preview(broker) and EXPIRATION not in preview(broker, "--config", tmp_path / "tidemark.yml")
 
 
 @pytest.mark.parametrize(
@@ -146,17 +161,30 @@ def test_expiration_policy_is_not_suggested_while_an_unapproved_subscription_rem
     ],
     ids=["topic list", "topic", "already set"],
 )
-def test_expiration_policy_is_not_suggested_after_an_incomplete_scan_or_if_already_set(cleanup, broker, path, response):
-    cleanup.plan()
-    after_removal(broker, 1, lambda: broker.override(path, **response))
-    assert EXPIRATION not in cleanup.apply(removed=1)
+def test_preview_has_no_command_after_an_incomplete_scan_or_if_already_set(broker, path, response):
+    assert EXPIRATION in preview(broker)
+    broker.override(path, **response)
+    assert EXPIRATION not in preview(broker)
+
+
+@pytest.mark.parametrize("case", ["marked", "dead letters", "overridden", "kept in the plan", "already set"])
+def test_cleanup_suggests_no_preview_if_the_plan_knew_better(cleanup, broker, tmp_path, case):
+    others = [MUST_STAY[case]] if case in MUST_STAY else [Topic("other", Subscription("monthly", backlog=5))]
+    config = tmp_path / "tidemark.yml"
+    config.write_text("detect: {overrides: [{subscription: monthly, abandoned_after: 35d}]}")
+    if case == "already set":
+        broker.override(TOPOLOGY["policies"], body='{"subscription_expiration_time_minutes": 90000}')
+    cleanup.plan(leaking(), *others, arguments=["--config", config] if case == "overridden" else [])
+    kept = int(case == "kept in the plan")
+    if kept:
+        cleanup.edit("keep: false", "keep: true")
+    assert PREVIEW not in cleanup.apply(removed=3 - kept, declined=kept)
 
 
 @pytest.mark.parametrize("consumers", [0, 1])
-def test_expiration_advice_notices_a_disconnect_that_cached_broker_stats_do_not_show(cleanup, broker, consumers):
+def test_preview_notices_a_disconnect_that_cached_broker_stats_do_not_show(broker, consumers):
     job = Subscription("job", consumers=1)
-    cleanup.plan(Topic("orders", abandoned("gone"), live()), Topic("other", job))
+    broker.topics = [Topic("other", job)]
     broker.override(BROKER_STATS, body=json.dumps(broker.broker_stats()))
     job.consumers = consumers
-    assert (EXPIRATION in cleanup.apply(removed=1)) == bool(consumers)
-    assert ("[job]" in run("plan", broker.url, "--what-if", "expire=8d").out) != bool(consumers)
+    assert (" job " in preview(broker)) != bool(consumers)

@@ -9,7 +9,7 @@ import time
 import pytest
 import yaml
 
-from integration.daemon.cleanup.plan_file import HOSTILE, abandoned, listed, partitions
+from integration.daemon.cleanup.plan_file import HOSTILE, abandoned, listed, partitions, rows
 from support.fake_broker import DAY, TOPOLOGY, Broker, Subscription, Topic, iso, topic_name, topic_path
 from support.program import CLEANUP_BINARY, FAST, options, run
 from support.waiting import TIMEOUT, wait_until
@@ -29,13 +29,11 @@ def test_tidemark_sends_only_get_requests(broker, serve):
 def test_dry_run_changes_nothing_apply_removes_and_a_second_apply_reports_already_gone(cleanup, broker):
     cleanup.plan()
     result = cleanup.run()
-    assert f"[1/1] would remove {topic_name('orders')} [gone]: frees 20.0 kB\n" in result.out, result
+    assert rows(result.out)[1:] == [["would remove", "gone", "acme/shop/orders", "20.0 kB"]], result
     assert (result.code, broker.methods, cleanup.log.exists()) == (0, {"GET"}, False)
     assert "No configuration file was found for this URL, so no configured silence applies." in result.out
     out = cleanup.apply(removed=1)
-    assert (
-        "Predicted: 20000 bytes" in out and "Freed:     0 bytes" in out and "More can follow" in out
-    )  # the fake deletes no ledgers
+    assert "Freed 0 B of the predicted 20.0 kB so far. More can follow" in out  # the fake deletes no ledgers
     assert [path for path, _ in broker.requests_to(".*/subscription/.*")] == [topic_path("orders", "subscription/gone")]
     cleanup.apply(gone=1)
     assert cleanup.events() == ["removing", "removed", "gone"]
@@ -54,7 +52,7 @@ def test_freed_bytes_are_measured_and_the_prediction_ignores_sizes_edited_in_the
     plan["remove"].pop()
     plan["remove"][0]["frees_bytes"] = plan["remove"][0]["cursors"][0]["frees_bytes"] = 1
     cleanup.file.write_text(yaml.safe_dump(plan))
-    assert "Predicted: 20000 bytes, 20.0 kB\nFreed:     20000 bytes, 20.0 kB\n" in cleanup.apply(removed=1)
+    assert "Freed 20.0 kB, as predicted.\n" in cleanup.apply(removed=1)
 
 
 def test_dry_run_requests_no_statistics_of_unloaded_topics(cleanup, broker):
@@ -65,7 +63,7 @@ def test_dry_run_requests_no_statistics_of_unloaded_topics(cleanup, broker):
     info = broker.topics[1].internal_info()
     info["cursors"]["old"].update(cursorsLedgerId=-1, modificationDate=iso(time.time()))
     broker.override(topic_path("later", "internal-info"), body=json.dumps(info))
-    assert cleanup.run().out.count("only its metadata was checked") == 2
+    assert "For 2 subscriptions on an unloaded topic, only the metadata was checked" in cleanup.run().out
     assert broker.requests_to(STATISTICS) == []
     broker.topics[0].subscriptions[0].properties["tidemark.keep"] = "seen only when loaded"
     assert "seen only when loaded" in cleanup.apply(removed=1, skipped=1)
@@ -212,11 +210,11 @@ def test_dry_run_promises_no_removal_from_an_unloaded_topic(cleanup, broker):
     cleanup.plan(
         Topic("failed", Subscription("old", backlog=120, idle_days=50), parked=True), Topic("orders", abandoned("old"))
     )
-    out = cleanup.run().out
+    out = cleanup.run("-v").out
+    assert rows(out)[1][0] == "may remove"
     assert "dead-letter" in cleanup.apply(removed=1, skipped=1)
     assert f"would remove {topic_name('orders')}" in out and f"may remove {topic_name('failed')}" in out
     assert "--apply also checks for consumers, dead letters" in out and "At most 2 of 2 to be removed" in out
-    assert "--apply makes further checks" in out
 
 
 def test_dead_letters_are_kept_even_if_the_newest_message_is_an_ordinary_one(cleanup, broker):
@@ -249,7 +247,7 @@ def test_predicted_freed_bytes_drop_to_zero_if_the_slowest_subscription_is_not_r
     else:
         slow.consumers = 1
     for out in (cleanup.run().out, cleanup.apply(removed=1, skipped=len(plan["remove"]) - 1)):
-        assert "[fast]: frees 0 B" in out
+        assert ["fast", "acme/shop/orders", "0 B"] in [row[1:] for row in rows(out)]
     assert broker.removed == [("orders", "fast")]
 
 

@@ -5,11 +5,11 @@ import time
 
 import pytest
 
-from integration.daemon.cleanup.plan_file import PODS, abandoned, listed, live, rolling_deployment
+from integration.daemon.cleanup.plan_file import PODS, abandoned, listed, live, rolling_deployment, rows
 from support.fake_broker import DAY, TOPIC_PATHS, Subscription, Topic, iso, topic_name, topic_path
 from support.program import FAST, options, run, scan
 
-ESTIMATE, DELAYED = "age is an estimate", "delayed messages"
+ESTIMATE, DELAYED = "inactivity is an estimate", "delayed messages"
 DELETES_TOPIC = "delete the topic with its schema, permissions and policies"
 RESET = {"readPosition": "10:80"}  # the first unacknowledged message of abandoned()
 NEVER_ACKNOWLEDGED = {"lastMarkDeleteAdvancedTimestamp": 1000, "lastExpireTimestamp": 1000}  # moved only by the TTL
@@ -31,7 +31,7 @@ RISKS = {
     "unconfirmed age": (named(PODS, extra_cursor=RESET), [ESTIMATE]),
     "delayed messages": (named(PODS, extra_stats={"msgDelayed": 5}), [DELAYED]),
     "no backlog": (named(PODS, backlog=0), [ESTIMATE]),
-    "never acknowledged": (named(["history"], extra_stats=NEVER_ACKNOWLEDGED), ["never have acknowledged"]),
+    "never acknowledged": (named(["history"], extra_stats=NEVER_ACKNOWLEDGED), ["No acknowledgment is known"]),
 }
 
 
@@ -84,8 +84,11 @@ def test_approve_pattern_matches_whole_names_and_does_not_extend_to_other_group_
     )
     out = cleanup.apply("--approve", "web-*-blgs?", "--approve", "report", removed=3, waiting=3)
     assert sorted(broker.removed) == [("books", "report"), ("orders", "report"), ("orders", PODS[0])]
-    for match in (f"acme/shop: {PODS[0]}", "acme/books: report", "acme/shop: report"):
-        assert f"matches in {match}\n" in out
+    assert sorted(row[1:3] for row in rows(out)[1:]) == [
+        ["report", "acme/books/books"],
+        ["report", "acme/shop/orders"],
+        [f"{PODS[0]} (1 of 3)", "acme/shop/orders"],
+    ]
 
 
 @pytest.mark.parametrize("pods", [PODS, PODS[:1]], ids=len)
@@ -184,8 +187,8 @@ def test_member_with_delayed_messages_needs_its_own_approval(cleanup, broker):
     assert [(group["group"], len(group["cursors"])) for group in plan["remove"]] == [("web-*", 2), (PODS[0], 1)]
     cleanup.edit("approved: false", "approved: true")
     out = cleanup.apply("--approve", "*", "--approve", "web-{id}", removed=2, waiting=1)
-    assert f"{PODS[0]} (not approved where it has delayed messages)" in out
-    assert DELAYED in cleanup.apply("--approve", PODS[0], removed=1, waiting=2).partition("Warning: ")[2]
+    assert f"does not approve {PODS[0]} in acme/shop where it has delayed messages" in out
+    assert DELAYED in cleanup.apply("--approve", PODS[0], removed=1, waiting=2).partition("Risk: ")[2]
 
 
 def test_plan_that_accepts_losing_delayed_messages_for_a_whole_group_is_refused(cleanup):
@@ -230,7 +233,7 @@ def test_plan_finds_delayed_messages_that_the_statistics_omit(cleanup, broker):
     plan = cleanup.plan(Topic("orders", *named(PODS), live()), approve=False)
     assert [(entry["approved"], DELAYED in entry["risks"][0]) for entry in plan["remove"]] == [(False, True)] * 3
     assert "3 subscriptions would lose delayed messages" in cleanup.summary
-    assert cleanup.summary.count(", with delayed messages") == 3
+    assert cleanup.summary.count("It has delayed messages.") == 3
 
 
 @pytest.mark.parametrize("arguments", [[], ["--include", "dead-letter"]], ids=str)

@@ -1,7 +1,5 @@
 """tidemark-cleanup checks a crowded topic once per batch, and limits only the rate of deletions."""
 
-import re
-
 import pytest
 
 from integration.daemon.cleanup.plan_file import abandoned, after_removal, live
@@ -18,13 +16,13 @@ def test_cleanup_reads_a_topic_once_per_batch_of_removals(cleanup, broker, stats
     cleanup.plan(crowded(200))
     broker.override(".*/stats", delay=stats_seconds)
     result = cleanup.run("--apply", "--yes")
-    assert (result.code, len(broker.removed), "Predicted: 20000 bytes" in result.out) == (0, 200, True), result
+    assert (result.code, len(broker.removed), "the predicted 20.0 kB" in result.out) == (0, 200, True), result
     max_batches = 1 + int((result.ended - result.began) / (1 + stats_seconds))
-    # The last batch is confirmed by a read, and the advice at the end scans the namespace.
-    assert len(broker.requests_to(".*/stats")) <= max_batches + 2
+    # The last batch is confirmed by a read.
+    assert len(broker.requests_to(".*/stats")) <= max_batches + 1
     # The sample of the messages needs one more.
-    assert len(broker.requests_to(".*/internalStats")) <= max_batches + 3
-    assert len(broker.requests_to(".*/internal-info")) <= max_batches + 3
+    assert len(broker.requests_to(".*/internalStats")) <= max_batches + 2
+    assert len(broker.requests_to(".*/internal-info")) <= max_batches + 2
 
 
 def test_dry_run_reads_the_topic_once_and_has_no_rate_limit(cleanup, broker):
@@ -33,13 +31,12 @@ def test_dry_run_reads_the_topic_once_and_has_no_rate_limit(cleanup, broker):
     assert len(broker.requests_to(".*/stats")) == 1
 
 
-def test_slow_cleanup_rechecks_the_remaining_subscriptions_after_a_second_and_prints_progress(cleanup, broker):
+def test_slow_cleanup_rechecks_the_remaining_subscriptions_after_a_second(cleanup, broker):
     cleanup.plan(crowded(4))
     changed = broker.topics[0].subscriptions[1]
     after_removal(broker, 1, lambda: changed.properties.update({"tidemark.keep": "audit"}))
     result = run_cleanup(cleanup.file, "--apply", "--yes", "--rate", "0.9", "--wait", "0s")
     assert "3 of 4 removed, 1 skipped" in result.out, result
-    assert re.search(r"Progress: \d of 4 subscriptions, about \d+s remaining", result.out), result
 
 
 def test_one_failed_read_of_a_topic_fails_no_removal(cleanup, broker):

@@ -61,7 +61,7 @@ def test_yes_skips_a_subscription_with_a_new_warning_and_the_printed_command_ask
     change(broker)
     assert "--yes would skip 1 subscription" in cleanup.run().out
     output = cleanup.apply(skipped=1)
-    warning = output.partition("does not cover this warning: ")[2].splitlines()[0]
+    warning = output.partition("does not cover this risk: ")[2].splitlines()[0]
     confirmed = run_cleanup(*last_command(output), answer="yes\n")
     assert warning in " ".join(confirmed.err.partition(CONFIRMATION)[0].split())
     assert (confirmed.code, broker.removed) == (0, [("orders", "gone")])
@@ -74,7 +74,7 @@ def test_warning_that_appears_during_the_confirmation_keeps_the_subscription(cle
         terminal.wait_for(CONFIRMATION)
         change(broker)
         text = terminal.finish("yes")
-    assert broker.removed == [] and "does not cover this warning" in text and "run: tidemark-cleanup" in text
+    assert broker.removed == [] and "does not cover this risk" in text and "run: tidemark-cleanup" in text
 
 
 def test_confirmation_without_the_plans_warning_about_the_topic_does_not_cover_it(cleanup, broker):
@@ -141,4 +141,4 @@ def test_skip_that_says_try_again_prints_the_command(cleanup, broker, options):
     assert broker.removed == [] and "try again" in " ".join((first.out + first.err).split())
     broker.clear_overrides()
     second = run_cleanup(*last_command(first.out), answer="yes\n")
-    assert "[1/1] removed" in second.out if options else "[1/1] would remove" in second.out
+    assert ("1 of 1 removed" if options else "1 of 1 to be removed") in second.out

@@ -7,7 +7,15 @@ import subprocess
 
 import pytest
 
-from integration.daemon.cleanup.plan_file import CONFIRMATION, GB, QUESTION, after_removal, last_command, live
+from integration.daemon.cleanup.plan_file import (
+    CONFIRMATION,
+    GB,
+    QUESTION,
+    after_removal,
+    before_removals,
+    last_command,
+    live,
+)
 from support.fake_bookie import API, DETAILS, GC, HELM, RESUME, Bookie
 from support.fake_broker import TOPOLOGY, Topic, refusing_url
 from support.program import CLEANUP_BINARY, run_cleanup
@@ -33,10 +41,10 @@ def test_dry_run_only_reads(target, full, other):
     result = run_without_sleeps(*target())
     assert result.code == 0, result
     assert (
-        f"{full.authority}: disk usage 92%; its suspended compaction will be resumed\n  {other.authority}: disk usage 70%; any suspended compaction will be resumed\n"
+        f"{full.authority} (92% full; its suspended compaction will be resumed), {other.authority} (70% full; any suspended compaction will be resumed)\n"
         in result.out
     )
-    assert all(text in result.out for text in ("can take hours", "compactionRateByEntries", "No space left on device"))
+    assert all(text in result.out for text in ("can take hours", "No space left on device"))
     assert full.methods == other.methods == {"GET"}
 
 
@@ -307,7 +315,7 @@ def test_bookie_that_was_full_before_the_removal_is_not_compacted_without_a_rest
     planned(gb=19)
     after_removal(broker, 1, lambda: setattr(full, "usage", [60]))
     out = cleanup.apply(removed=1)
-    assert "stop the producers" in out.partition("[1/1]")[0]
+    assert "stop the producers" in before_removals(out)
     assert (run_without_sleeps(*shlex.split(out.splitlines()[-1])[1:], "--yes").code, full.puts) == (1, [])
 
 
@@ -321,7 +329,8 @@ def test_removal_that_can_leave_a_bookie_read_only_has_a_warning(cleanup, planne
     assert ("stays read-only" in cleanup.summary) == warns
     for text in (cleanup.run(*compact).out, cleanup.review("no", arguments=compact, code=2)):
         assert ("stays read-only" in text, "remove up to 12.1 GB more" in text) == (warns, warns), text
-        assert f"{full.url}{GC}/suspend_compaction" in text and "To resume it" in text
+        assert f"{full.url}{GC}/suspend_compaction" in text
+        assert ("--compact resumes it" if compact else "run tidemark-cleanup with --compact") in text
 
 
 @pytest.mark.parametrize("is_read_only", [False, True])
@@ -354,7 +363,7 @@ def test_compaction_after_a_removal_depends_on_the_bytes_that_the_bookie_has_rea
     planned(gb=19)
     full.on_end = lambda: setattr(full, "live_bytes", (46 - lost_gb) * GB)
     result = cleanup.run(*APPLY, "--compact")
-    assert "is skipped if that is no longer safe" in result.out.partition("[1/1]")[0], result
+    assert f"Bookies to compact: {full.authority}" in before_removals(result.out), result
     is_refused = code == 1
     assert (result.code, full.usage, full.suspended) == (code, [usage], is_refused), result
     assert ("Not compacted, and compaction stays suspended" in result.out) == is_refused, result

@@ -1,11 +1,9 @@
 """One approval covers only subscriptions with equally strong evidence."""
 
-import re
-
 import pytest
 import yaml
 
-from integration.daemon.cleanup.plan_file import PODS, QUESTION, abandoned, listed, live, suspect
+from integration.daemon.cleanup.plan_file import PODS, QUESTION, abandoned, listed, live, rows, suspect
 from support.fake_broker import Subscription, Topic
 from support.program import FAST, options, run
 
@@ -54,4 +52,4 @@ def test_scan_offers_no_step_for_an_unused_subscription_with_a_chosen_name(broke
 def test_summary_of_the_plan_names_the_owners_of_each_group(cleanup):
     topics = [Topic(team, abandoned("export", properties={"owner": team})) for team in ("data", "web")]
     cleanup.plan(*topics)
-    assert re.search(r"export: 2 abandoned .*\. Owner: data, web\n", cleanup.summary), cleanup.summary
+    assert rows(cleanup.summary)[1][:4] == ["abandoned", "export (2)", "acme/shop (2 topics)", "data, web"]

@@ -62,7 +62,7 @@ def test_every_output_has_the_size_of_the_whole_group(cleanup, broker, unloaded,
         for name, labels, value in parse_metrics(output(broker, "scan", "--format", "prometheus"))
         if name == "tidemark_group_reclaimable_bytes" and labels["group"] == "web-*"
     ] == [gigabytes * GB]
-    assert f"Frees: {size}" in cleanup.review("q")
+    assert f"Reclaimable: {size}" in cleanup.review("q")
 
 
 def test_large_leak_on_an_unloaded_topic_is_the_first_row(broker):
@@ -159,7 +159,10 @@ def test_plan_shows_which_subscriptions_are_only_suspected_of_being_abandoned(cl
         "empty-1": "unused",
         "old": "suspect",
     }
-    assert "1 suspect subscription on acme/shop/restarted. No consumer for at least 2h 3" in cleanup.file.read_text()
+    assert re.search(
+        r"restarted\. The backlog age is .*\. Inactive for at least 2h 3\dm; earlier use is unknown",
+        cleanup.file.read_text(),
+    )
     cleanup.apply(removed=3)
 
 
@@ -200,7 +203,7 @@ def test_recently_used_group_member_is_mentioned_in_the_plan_but_not_removed(cle
     plan = cleanup.plan(LongTopic("orders", *staggered_pods(), young, live()), approve=False)
     assert scan_rows(broker) == [("web-*", "14.0 GB")]
     assert (sizes(plan), plan["remove"][0]["idle_not_listed"]) == ([("web-*", 14 * GB)], 1)
-    assert "Kept: 1 other idle member" in cleanup.review("y", "yes")
+    assert "Not listed: 1 other idle member" in cleanup.review("y", "yes")
     assert sorted(name for _, name in broker.removed) == sorted(PODS)
 
 

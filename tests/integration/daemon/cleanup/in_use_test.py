@@ -248,4 +248,5 @@ def test_scan_plan_expiration_preview_and_advice_agree_on_what_is_protected(clea
         }
     assert [entry["subscription"] for entry in plan["skipped"]] == (["parked"] if protection else [])
     assert ("expiration_unset" in {finding["rule"] for finding in report["findings"]}) == (not protection)
-    assert ("set-subscription-expiration-time" in cleanup.apply(removed=len(plan["remove"]))) == (not protection)
+    text = run("plan", broker.url, "--namespace", "acme/shop", "--what-if", "expire=7d", *options(FAST)).out
+    assert ("set-subscription-expiration-time" in text) == (not protection)

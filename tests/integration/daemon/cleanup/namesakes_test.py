@@ -26,10 +26,10 @@ def test_dry_run_and_yes_keep_the_name_on_all_topics(cleanup, broker, job, topic
     assert broker.removed == [("orders", "old")]
 
 
-def test_prompt_shows_the_namesakes_as_kept(cleanup, broker, job):
+def test_prompt_shows_the_namesakes_as_skipped(cleanup, broker, job):
     job["refunds"].consumers = 1
     text = cleanup.review("yes")
-    assert "Kept: close: the same name may be in use on acme/shop/refunds" in text
+    assert text.count("[close]: the same name may be in use on acme/shop/refunds") == 2
     assert "Remove 1 subscription and" in text and broker.removed == [("orders", "old")]
 
 

@@ -108,6 +108,18 @@ def unwrapped(text):
     return " ".join(text.split())
 
 
+def rows(text):
+    """Returns the cells of each row of the tables in `text`, including their headers."""
+    return [re.split(" {2,}", line) for line in text.splitlines() if re.match(r"\S.*\S {2,}\S", line)]
+
+
+def before_removals(output):
+    """Returns what `tidemark-cleanup --apply --yes` prints before it removes anything."""
+    before, table, _ = output.partition("\nACTION ")
+    assert table, output
+    return before
+
+
 def message(header):
     """Returns the raw response for a message with this header."""
     return b"HTTP/1.1 200 OK\r\n%s\r\nContent-Length: 0\r\nConnection: close\r\n\r\n" % header

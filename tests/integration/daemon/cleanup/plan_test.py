@@ -113,7 +113,7 @@ class Contents(Case):
             rf"tidemark scan .* --topic {topic_name('crashed')} {' '.join(fix)}",
         )
         self.assertIn(fix[1], run(*explain, broker.url, *options(FAST)).out)
-        self.assertIn("1 subscription could not be evaluated", run("plan", broker.url, *options(FAST)).err)
+        self.assertIn("1 subscription whose state is unknown", run("plan", broker.url, *options(FAST)).err)
         self.assertRegex(
             run("scan", broker.url, "--topic", topic_name("busy"), *fix).out,
             rf"tidemark serve {broker.url} --state state\n",

@@ -51,7 +51,7 @@ def test_typed_answers_decide_which_groups_are_asked_about_and_removed(three_gro
     text = three_groups.review(*answers.split(","), "yes")
     assert (asked(text), removed(broker)) == (groups, approved)
     confirmation = text.rpartition(QUESTION)[2]
-    assert re.findall(r"To remove: (\w)", confirmation) == list(approved)
+    assert re.findall(r"to remove (\w) acme", confirmation) == list(approved)
     assert re.search(rf"Remove {len(approved)} subscriptions? and free {20 * len(approved)}.0 kB\?", confirmation)
 
 
@@ -80,18 +80,16 @@ def test_prompt_shows_consumers_that_connected_after_the_plan_was_written(cleanu
         "web-* in acme/shop",
         "3 abandoned subscriptions on acme/shop/orders",
         "Connected: 2 subscriptions",
-        f"Kept: {PODS[1]}: 1 consumer",
-        "unread for at least 38d",
+        f"Skipped: {PODS[1]}: 1 consumer",
+        "Backlog age: at least 38d",
         "Owner: unknown",
-        "Frees: 0 B",
-        "Risk: For 1 of 3: The age is an estimate",
+        "Reclaimable: 0 B",
+        "Risk: For 1 of 3: The inactivity is an estimate",
     ):
         assert text in pods
     assert re.findall(r"\d orders (\S+) ", members) == sorted(PODS)
     assert (
-        "Connected: 0 subscriptions" in report
-        and re.search("No activity seen for (29d 23h|30d). Messages", report)
-        and "Risk:" not in report
+        "Connected:" not in report and re.search("Inactive for: (29d 23h|30d) Owner", report) and "Risk:" not in report
     )
     assert broker.removed == [("orders", PODS[0]), ("orders", PODS[2])]
 
@@ -128,7 +126,7 @@ def test_prompt_mentions_group_members_that_have_a_consumer_on_another_topic(cle
         *[Topic(f"device{i}", abandoned(pod) if i else Subscription(pod, consumers=1)) for i, pod in enumerate(PODS)],
         approve=False,
     )
-    assert "; 1 in the whole namespace when the plan was written" in cleanup.review("q")
+    assert "Connected: 1 in the whole namespace when the plan was written" in cleanup.review("q")
 
 
 @pytest.mark.parametrize("remove_pods, report_frees", [("y", "20.0 kB, given your other answers"), ("n", "0 B")])
@@ -138,7 +136,7 @@ def test_prompt_counts_a_ledger_pinned_by_two_groups_as_freed_only_if_the_other_
     """The first question is about the pods. They also pin the only ledger that `report` pins."""
     cleanup.plan(rolling_deployment(), approve=False)
     _, about_report, _ = cleanup.review(remove_pods, "y", "yes").split(QUESTION)
-    assert "[2/2] report" in about_report and f"Frees: {report_frees}" in about_report
+    assert "[2/2] report" in about_report and f"Reclaimable: {report_frees}" in about_report
 
 
 def test_approve_option_asks_about_no_other_group(three_groups, broker):
@@ -211,7 +209,7 @@ def test_prompt_shows_unknown_instead_of_zero_if_internal_stats_cannot_be_read(t
         part in text
         for part in (
             "Connected: unknown",
-            "Frees: an unknown number of bytes",
+            "Reclaimable: an unknown number of bytes",
             "Remove 1 subscription and free an unknown number of bytes",
         )
     ), text
@@ -248,11 +246,11 @@ def paste_silences(cleanup):
     return ["--config", config]
 
 
-def test_printed_silences_keep_exactly_the_declined_subscriptions_out_of_later_plans(cleanup, broker):
+def test_printed_silences_keep_exactly_the_kept_subscriptions_out_of_later_plans(cleanup, broker):
     names = [*HOSTILE, "it's", "a.b", "[x]{2}|^$", "glob-*", "key: #value", "\x1b[2J", "\x85", "long name " * 20]
     odd = Topic("we\"ird.$(x)'s", *map(abandoned, names))
     groups = cleanup.plan(odd, *partitions(2), approve=False)["remove"]
-    cleanup.review(*"n" * len(groups))
+    cleanup.review(*["keep 1", "n"] * len(groups))
     odd.subscriptions += [abandoned("axb"), abandoned("aab")]
     broker.topics.append(Topic("other", abandoned("gone")))
     assert listed(cleanup.plan(arguments=paste_silences(cleanup))) == ["aab", "axb", "gone"]
@@ -266,13 +264,17 @@ def test_silence_for_a_kept_member_is_printed_even_if_the_run_is_canceled(export
     assert [topic for topic, _ in broker.removed] == ["clicks", "views"]
 
 
+def test_declined_group_gets_no_silence_because_its_owner_may_not_have_answered(three_groups):
+    assert "silences" not in three_groups.review("n", "y", "n", "yes")
+
+
 def test_second_run_does_not_ask_about_groups_that_are_gone(three_groups):
     three_groups.review("y", "q", "yes")
     assert asked(three_groups.review("n", "n")) == "bc"
 
 
 @pytest.mark.parametrize("change", ["none", "unloaded", "loaded again"])
-def test_confirmation_warns_if_the_topic_was_unloaded_after_the_plan(cleanup, broker, change):
+def test_prompt_warns_once_if_the_topic_was_unloaded_after_the_plan(cleanup, broker, change):
     """The broker then no longer knows whether a consumer was connected in between."""
     topic = Topic("orders", abandoned("old"), live())
     cleanup.plan(topic, approve=False)
@@ -281,6 +283,6 @@ def test_confirmation_warns_if_the_topic_was_unloaded_after_the_plan(cleanup, br
     elif change == "loaded again":
         for subscription in topic.subscriptions:
             subscription.extra_cursor = {"lastLedgerSwitchTimestamp": iso(time.time() + 1)}
-    confirmation = cleanup.review("y", "no", code=2).rpartition(QUESTION)[2]
-    assert "To remove: old in acme/shop, 1 subscription" in confirmation
-    assert ("may have been unloaded" in " ".join(confirmation.split())) == (change != "none"), confirmation
+    text = cleanup.review("y", "no", code=2)
+    assert "to remove old acme/shop/orders" in text.rpartition(QUESTION)[2]
+    assert text.count("may have been unloaded") == (change != "none"), text

@@ -108,7 +108,9 @@ def test_approve_pattern_skips_a_recently_used_subscription_that_was_planned_by_
         arguments=[*ONE_TOPIC, "--subscription", "web-*", "--subscription", RUNNING],
         approve=False,
     )
-    assert f"{RUNNING} (not approved: it may be in use" in cleanup.apply("--approve", pattern, removed=1, waiting=1)
+    assert f"does not approve {RUNNING} in acme/shop where it may be in use" in cleanup.apply(
+        "--approve", pattern, removed=1, waiting=1
+    )
     assert broker.removed == [("orders", LEFTOVER)]
 
 

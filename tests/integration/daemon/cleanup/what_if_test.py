@@ -6,6 +6,7 @@ import unittest
 
 import pytest
 
+from integration.daemon.cleanup.plan_file import PODS, abandoned, rows
 from support.fake_broker import BROKER_STATS, DAY, NAMESPACE, Broker, Subscription, Topic, iso, topic_name, topic_path
 from support.program import FAST, ROOT, Folder, options, run
 
@@ -65,6 +66,21 @@ def test_message_ttl_does_not_delay_expiration():
     expired = {"lastMarkDeleteAdvancedTimestamp": now_ms, "lastExpireTimestamp": now_ms, "totalMsgExpired": 80}
     with Broker([Topic("ledger", Subscription("monthly", backlog=20, idle_days=5, extra_stats=expired))]) as broker:
         assert days_left(preview(broker, "--format", "json").json()["later"]) == {"monthly": 3}
+
+
+def test_preview_has_one_row_per_group_with_those_at_risk_first(tmp_path):
+    config = tmp_path / "tidemark.yml"
+    config.write_text("detect: {overrides: [{subscription: close-report, abandoned_after: 35d}]}")
+    jobs = [Subscription(name, backlog=20, idle_days=5) for name in ("weekly-export", "close-report")]
+    with Broker([Topic("prices", *map(abandoned, PODS)), Topic("books", *jobs)]) as broker:
+        out = preview(broker, "--config", config).out
+        document = preview(broker, "--config", config, "--format", "json").json()
+    at_risk, others = ([row[:2] for row in rows(part)[1:]] for part in out.split("Others without a consumer"))
+    assert (at_risk, others) == (
+        [["overridden", "close-report"], ["idle", "weekly-export"]],
+        [["abandoned", "web-* (3)"]],
+    )
+    assert out.startswith("Do not set") and (document["overridden"], document["protected_or_silenced"]) == (1, 0)
 
 
 class WhatIf(unittest.TestCase):
@@ -132,10 +148,13 @@ class WhatIf(unittest.TestCase):
         self.assertEqual(
             days_left(self.what_if("70d", "--format", "json").json()["later"]), {"gone": 10, "monthly": 40}
         )
-        self.assertIn("It puts 2 of 3 subscriptions at risk.", self.what_if("70d").out)
+        self.assertIn("It can delete 2 of 3 subscriptions.", self.what_if("70d").out)
 
     def test_gaps_between_polls_do_not_count_as_consumer_inactivity(self):
-        self.assertNotIn("[live]", self.what_if("12h").out)
+        self.assertEqual(
+            [row[:2] for row in rows(self.what_if("12h").out) if row[0] != "STATE"],
+            [["periodic", "monthly"], ["abandoned", "gone"]],
+        )
 
     def test_invalid_what_if_value_exits_with_2_and_names_the_problem(self):
         for given, message in (

@@ -171,7 +171,7 @@ class Bookies(unittest.TestCase):
         result = run("check", self.broker.url, *options({"clusters.0.bookies.metrics_port": self.port}))
         self.assertEqual(result.code, 0, result)
         self.assertIn(
-            "/metrics returned HTTP 503; set bookies.urls or bookies.metrics_port if its metrics are elsewhere",
+            "/metrics returned HTTP 503; set bookies.urls or bookies.metrics_port if its HTTP port is elsewhere",
             result.out,
         )
         result = run("check", self.broker.url, *options({"clusters.0.bookies.urls.0": refusing_url()}))

@@ -156,7 +156,7 @@ def test_cleanup_and_explain_escape_names(broker, tmp_path):
     ]
     plan = tmp_path / "plan.yaml"
     output_of(BINARY, "plan", broker.url, "--out", plan)
-    dry_run = output_of(CLEANUP_BINARY, plan)
+    dry_run = output_of(CLEANUP_BINARY, plan, "--approve", "*")
     explanation = output_of(BINARY, "explain", broker.topics[0].name, "gone" + ATTACK, broker.url)
     plan.write_text(plan.read_text() + json.dumps("gone" + ATTACK) + ": 1\n")
     for output in (dry_run, explanation, output_of(CLEANUP_BINARY, plan)):

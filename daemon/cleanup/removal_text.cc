@@ -1,0 +1,229 @@
+#include "daemon/cleanup/removal_text.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/units.h"
+#include "cleanup/apply/executor.h"
+#include "cleanup/apply/storage_meter.h"
+#include "cleanup/group_text.h"
+#include "cleanup/plan.h"
+#include "cleanup/risks.h"
+#include "detector/compaction/removal_outcome.h"
+#include "detector/storage/freed_storage.h"
+#include "model/names.h"
+#include "report/text/table_layout.h"
+
+namespace tidemark::daemon {
+namespace {
+
+std::string_view removal_verb(RemovalStage stage, bool is_partly_checked) {
+  switch (stage) {
+    case RemovalStage::kDryRun:
+      return is_partly_checked ? "may remove" : "would remove";
+    case RemovalStage::kConfirmation:
+      return "to remove";
+    case RemovalStage::kApplied:
+      break;
+  }
+  return "removed";
+}
+
+// Says what happened to a group of which no member is removed.
+std::string_view worst_event(const cleanup::Removals& members, const Outcomes& outcomes) {
+  for (const cleanup::Outcome::Kind kind : {cleanup::Outcome::kFailed, cleanup::Outcome::kSkipped}) {
+    for (const cleanup::PlannedRemoval* member : members) {
+      if (outcomes.at(member).kind == kind) return outcomes.at(member).event();
+    }
+  }
+  return "already gone";
+}
+
+report::TableRow approved_group_row(const cleanup::PlannedGroup& group, const cleanup::Removals& approved,
+                                    const Outcomes& outcomes, RemovalStage stage) {
+  cleanup::Removals removed;
+  detector::FreedStorage frees;
+  bool is_partly_checked = false;
+  for (const cleanup::PlannedRemoval* member : approved) {
+    const cleanup::Outcome& outcome = outcomes.at(member);
+    if (!counts_as_removed(outcome, stage)) continue;
+    removed.push_back(member);
+    frees += outcome.kind == cleanup::Outcome::kFailed ? detector::kUnknownSize : outcome.frees;
+    is_partly_checked = is_partly_checked || outcome.is_partly_checked;
+  }
+  const cleanup::Removals& shown = removed.empty() ? approved : removed;
+  std::set<std::string_view> topics;
+  for (const cleanup::PlannedRemoval* member : shown) topics.insert(member->topic);
+  const std::string& name = shown.size() == 1 ? shown.front()->subscription : group.name;
+  report::TableRow row;
+  row.head = removed.empty() ? worst_event(approved, outcomes) : removal_verb(stage, is_partly_checked);
+  row.names = {cleanup::members_cell(name, shown.size(), group.members.size()), cleanup::topics_cell(topics)};
+  row.values = {removed.empty() ? "-" : cleanup::reclaimable_cell(frees)};
+  return row;
+}
+
+}  // namespace
+
+bool counts_as_removed(const cleanup::Outcome& outcome, RemovalStage stage) {
+  if (outcome.kind == cleanup::Outcome::kFailed) return stage == RemovalStage::kConfirmation;
+  return outcome.kind == cleanup::Outcome::kRemoved;
+}
+
+std::string approved_groups_table(const cleanup::Plan& plan, const Outcomes& outcomes, RemovalStage stage,
+                                  std::size_t width) {
+  const bool shows_owner = !std::ranges::all_of(plan.groups, &std::string::empty, &cleanup::PlannedGroup::owner);
+  std::vector<report::TableRow> rows;
+  for (const cleanup::PlannedGroup& group : plan.groups) {
+    cleanup::Removals approved;
+    for (const cleanup::PlannedRemoval& member : group.members) {
+      if (member.approved && outcomes.contains(&member)) approved.push_back(&member);
+    }
+    if (approved.empty()) continue;
+    report::TableRow& row = rows.emplace_back(approved_group_row(group, approved, outcomes, stage));
+    if (shows_owner) row.names.push_back(group.owner.empty() ? "unknown" : group.owner);
+  }
+  if (rows.empty()) return {};
+  report::TableHeader header{.head = "ACTION", .names = {"SUBSCRIPTION", "TOPIC"}, .values = {"RECLAIMABLE"}};
+  if (shows_owner) header.names.emplace_back("OWNER");
+  return report::render_table(header, std::move(rows), width, /*color=*/false);
+}
+
+std::string outcome_line(const cleanup::PlannedRemoval& removal, const cleanup::Outcome& outcome, RemovalStage stage) {
+  const bool is_removed = outcome.kind == cleanup::Outcome::kRemoved;
+  std::string text =
+      fmt::format("{} {} [{}]", is_removed ? removal_verb(stage, outcome.is_partly_checked) : outcome.event(),
+                  removal.topic, removal.subscription);
+  if (outcome.passed_checks()) text += ": frees " + to_text(outcome.frees);
+  if (!outcome.detail.empty()) text += ": " + outcome.detail;
+  return text;
+}
+
+std::string outcome_totals(const cleanup::ExecuteSummary& summary, std::size_t total, std::size_t declined,
+                           RemovalStage stage) {
+  std::string text =
+      fmt::format("{}{} of {} {}, {} skipped, {} already gone, {} failed", summary.partly_checked > 0 ? "At most " : "",
+                  summary.removed, total, stage == RemovalStage::kApplied ? "removed" : "to be removed",
+                  summary.skipped, summary.gone, summary.failed);
+  if (const std::size_t unapproved = summary.waiting.subscriptions + declined; unapproved > 0)
+    text += fmt::format(", {} not approved", unapproved);
+  return text;
+}
+
+std::vector<std::string> dry_run_notes(const cleanup::Plan& plan, const Outcomes& outcomes,
+                                       const cleanup::ExecuteSummary& summary) {
+  std::size_t approved = 0;
+  std::size_t uninspected = 0;
+  std::size_t with_new_risk = 0;
+  bool awaits_first_approval = false;
+  for (const auto& [removal, outcome] : outcomes) {
+    if (removal->approved && outcome.kind != cleanup::Outcome::kGone) ++approved;
+    if (outcome.is_uninspected) ++uninspected;
+    if (outcome.has_unseen_caution) ++with_new_risk;
+    if (outcome.kind == cleanup::Outcome::kUnapproved) awaits_first_approval = true;
+  }
+  const auto kept =
+      static_cast<std::size_t>(std::ranges::count_if(plan.removals(), &cleanup::PlannedRemoval::declined));
+  std::vector<std::string> lines{
+      cleanup::approval_text({approved, summary.storage.predicted()}, summary.waiting, kept)};
+  if (awaits_first_approval) {
+    lines.emplace_back(
+        "To approve a group, set `approved: true` in the plan, pass --approve GLOB, or use --apply on a terminal.");
+  }
+  if (summary.partly_checked > 0) {
+    lines.push_back(fmt::format(
+        "For {} on an unloaded topic, only the metadata was checked. --apply also checks for consumers, dead letters "
+        "and delayed messages.",
+        counted(summary.partly_checked, "subscription")));
+  }
+  if (uninspected > 0) {
+    lines.push_back(fmt::format("--yes would skip {} whose messages could not be inspected.",
+                                counted(uninspected, "subscription")));
+  }
+  if (with_new_risk > 0) {
+    lines.push_back(fmt::format("--yes would skip {} with a risk that the plan does not show.",
+                                counted(with_new_risk, "subscription")));
+  }
+  return lines;
+}
+
+std::vector<std::string> prediction_lines(const Outcomes& outcomes, const detector::RemovalOutcome& disks,
+                                          RemovalStage stage) {
+  bool has_removal = false;
+  bool loses_messages = false;
+  for (const auto& [removal, outcome] : outcomes) {
+    if (!counts_as_removed(outcome, stage)) continue;
+    has_removal = true;
+    loses_messages = loses_messages || removal->shows_backlog();
+  }
+  std::vector<std::string> lines;
+  if (loses_messages) lines.emplace_back(cleanup::kSamplingCaution);
+  if (has_removal && disks.obstacle != detector::Obstacle::kUsageUnknown)
+    lines.push_back(outcome_sentence("The approved removals", disks));
+  return lines;
+}
+
+std::vector<std::string> freed_storage_lines(const cleanup::StorageMeter& storage, bool has_exact_sizes) {
+  detector::FreedStorage predicted = storage.predicted();
+  const std::int64_t after_rollover_bytes = std::exchange(predicted.after_rollover_bytes, 0);
+  const detector::FreedStorage freed = storage.freed();
+  const bool is_as_predicted = freed.bytes == predicted.bytes && freed.known && predicted.known;
+  std::vector<std::string> lines;
+  if (freed.bytes < predicted.bytes) {
+    lines.push_back(fmt::format(
+        "Freed {} of the predicted {} so far. More can follow within minutes, and needs a later compaction.",
+        to_text(freed), to_text(predicted)));
+  } else if (!is_as_predicted) {
+    lines.push_back(fmt::format("Freed {}; the prediction was {}.", to_text(freed), to_text(predicted)));
+  } else if (freed.bytes > 0 || after_rollover_bytes == 0) {
+    lines.push_back(fmt::format("Freed {}, as predicted.", to_text(freed)));
+  }
+  if (after_rollover_bytes > 0) {
+    lines.push_back(fmt::format("The next ledger rollover frees {}{}, by default within four hours.",
+                                lines.empty() ? "" : "another ", format_bytes(after_rollover_bytes)));
+  }
+  if (has_exact_sizes) lines.push_back(fmt::format("In bytes: {} predicted, {} freed.", predicted.bytes, freed.bytes));
+  return lines;
+}
+
+std::string abbreviated_name_list(const std::set<std::string_view>& names, std::size_t max_names) {
+  std::vector<std::string_view> first(names.begin(), names.end());
+  first.resize(std::min(max_names, first.size()));
+  return fmt::format("{}{}", fmt::join(first, ", "),
+                     names.size() > max_names ? fmt::format(" and {} more", names.size() - max_names) : "");
+}
+
+std::vector<std::string> ShownRisks::new_lines(const Outcomes& outcomes,
+                                               const std::vector<std::string>& also_shown) const {
+  std::map<std::string_view, std::set<std::string_view>> topics;  // by risk
+  for (const auto& [removal, outcome] : outcomes) {
+    for (const std::string& risk : outcome.warnings) {
+      const bool is_shown = shown_.contains({removal->topic, risk}) || std::ranges::count(also_shown, risk) > 0;
+      if (!is_shown) topics[risk].insert(model::without_domain(removal->topic));
+    }
+  }
+  std::vector<std::string> lines;
+  lines.reserve(topics.size());
+  for (const auto& [risk, names] : topics) {
+    const std::string list = names_all_topics_ ? abbreviated_name_list(names, SIZE_MAX) : abbreviated_name_list(names);
+    lines.push_back(fmt::format("{}: {}", list, risk));
+  }
+  return lines;
+}
+
+void ShownRisks::add(const Outcomes& outcomes) {
+  for (const auto& [removal, outcome] : outcomes) {
+    for (const std::string& risk : outcome.warnings) add(removal->topic, risk);
+  }
+}
+
+}  // namespace tidemark::daemon

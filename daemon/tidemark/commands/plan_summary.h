@@ -1,0 +1,28 @@
+#pragma once
+// Describes a plan for people. The text is escaped, and ends with a line feed unless it is empty. The functions are
+// thread-safe.
+
+#include <cstddef>
+#include <string>
+
+#include "cleanup/plan.h"
+#include "model/results/evaluation.h"
+
+namespace tidemark::daemon {
+
+struct PlanLayout {
+  std::size_t width = 0;  // 0 means unlimited
+  bool lists_all = true;  // if false, the smallest groups and most skipped subscriptions are only counted
+};
+
+// Returns the plan's outcome, a table with one row per group, and the reasons why subscriptions were skipped.
+std::string plan_overview(const cleanup::Plan& plan, const PlanLayout& layout);
+
+// If the plan frees fewer bytes than `tidemark scan` reports as reclaimable, gives both numbers and the reason.
+// `is_waiting` is true if the plan waits for consumers that may only be reconnecting.
+std::string reclaimable_shortfall(const cleanup::Plan& plan, const results::Evaluation& evaluation, bool is_waiting);
+
+// Counts the unused, suspect, idle and unknown subscriptions that the default plan omits.
+std::string omitted_subscription_counts(const results::Evaluation& evaluation);
+
+}  // namespace tidemark::daemon

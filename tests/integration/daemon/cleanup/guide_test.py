@@ -1,0 +1,108 @@
+"""Runs the commands of the cleanup guide as they are printed, and compares the reference with real files."""
+
+import json
+import os
+import pathlib
+import re
+import subprocess
+
+import pytest
+
+from integration.daemon.cleanup.plan_file import abandoned, cursors, live
+from support.daily_topic import DailyTopic
+from support.fake_broker import Subscription, Topic
+from support.program import BINARY, ROOT, run
+from support.waiting import TIMEOUT
+
+GUIDE = (ROOT / "docs/cleanup.md").read_text()
+STOREFRONTS = [f"storefront-6tqg7r5tvm-{suffix}" for suffix in ("blgsd", "x2k4p", "q9z7w")]
+
+
+class TrimmedTopic(DailyTopic):
+    """Deletes its closed ledgers with its last backlog, so that the cleanup need not wait for that."""
+
+    def internal_info(self):
+        info = super().internal_info()
+        if any(subscription.backlog > 100 for subscription in self.subscriptions):
+            return info
+        return info | {"ledgers": info["ledgers"][-1:]}
+
+
+def blocks(heading, language="sh"):
+    section = GUIDE.partition(f"\n## {heading}\n")[2].partition("\n## ")[0]
+    return re.findall(rf"(?ms)^```{language}\n(.*?)^```", section)
+
+
+@pytest.fixture
+def shell(broker, tmp_path):
+    """A function that runs a block of the guide against a cluster with three owners, and returns its output."""
+    leaks = [
+        ("team-data", "analytics/events", "clicks", 0.15, ["debug-anna"]),
+        ("team-data", "analytics/events", "views", 0.1, ["test"]),
+        ("team-data", "ml/features", "updates", 0.05, ["flink-poc"]),
+        ("team-finance", "finance/books", "invoices", 0.1, ["test"]),
+        ("team-catalog", "shop/catalog", "prices", 0.1, STOREFRONTS),
+        ("team-catalog", "shop/catalog", "stock", 0.1, ["storefront-admin"]),
+    ]
+    broker.topics = [
+        TrimmedTopic(
+            topic,
+            *[Subscription(name, backlog=1990, idle_days=20, properties={"owner": owner}) for name in names],
+            ns=ns,
+            gb=gb,
+            first_ledger=100 * number,
+        )
+        for number, (owner, ns, topic, gb, names) in enumerate(leaks, 1)
+    ]
+
+    def paste(block, answer=""):
+        done = subprocess.run(
+            ["sh", "-ec", block.replace("http://BROKER:8080", broker.url)],
+            cwd=tmp_path,
+            env={**os.environ, "PATH": f"{pathlib.Path(BINARY).parent}:{os.environ['PATH']}"},
+            input=answer,
+            capture_output=True,
+            text=True,
+            timeout=TIMEOUT,
+        )
+        assert done.returncode == 0, done
+        return done.stdout
+
+    return paste
+
+
+def test_owner_gets_a_list_with_one_command_and_two_more_apply_the_answer(shell, broker):
+    listing, applying = blocks("Ask the owners")
+    [documented] = blocks("Ask the owners", "text")
+    assert [line for line in documented.splitlines() if line not in shell(listing).splitlines()] == []
+    shell(applying, answer="yes\n")
+    assert sorted(broker.removed) == [("clicks", "debug-anna"), ("views", "test")]
+
+
+def test_weekly_report_has_one_list_per_owner(shell, broker, tmp_path):
+    shell(blocks("Run on a schedule")[0])
+    listed = {file.stem: re.findall(r"(?m)^abandoned +(\S+)", file.read_text()) for file in tmp_path.glob("*.txt")}
+    assert {owner: sorted(names) for owner, names in listed.items()} == {
+        "team-catalog": ["storefront-*", "storefront-admin"],
+        "team-data": ["debug-anna", "flink-poc", "test"],
+        "team-finance": ["test"],
+    }
+    assert broker.methods == {"GET"}
+
+
+def test_scheduled_cleanup_removes_one_group_and_succeeds_when_nothing_is_left(shell, broker):
+    for _ in range(2):
+        shell(blocks("Run on a schedule")[1])
+        assert sorted(broker.removed) == [("prices", name) for name in sorted(STOREFRONTS)]
+
+
+def test_reference_names_every_key_of_the_plan_its_json_and_the_audit_log(cleanup, broker):
+    pods = [abandoned(name, properties={"owner": "team-a"}) for name in STOREFRONTS]
+    plan = cleanup.plan(Topic("orders", *pods, abandoned("old")), Topic("orders-DLQ", abandoned("review"), live()))
+    document = run("plan", broker.url, "--format", "json").json()
+    cleanup.apply(removed=4)
+    entries = [json.loads(line) for line in cleanup.log.read_text().splitlines()]
+    objects = [plan, *plan["remove"], *cursors(plan), *plan["skipped"], *entries]
+    objects += [document, *document["groups"], *document["remove"], *document["skipped"]]
+    documented = set(re.findall(r"`(\w+)[`:]", (ROOT / "docs/reference/plan.md").read_text()))
+    assert {key for one in objects for key in one} - documented == set()
