@@ -15,6 +15,7 @@ import yaml
 
 from support.fake_broker import Broker, Subscription, Topic
 from support.program import Daemon, parse_metrics, run
+from support.terminal import on_terminal
 from support.waiting import wait_until
 
 ENTRY_BYTES, LEDGER_BYTES = 200, 20000  # the sizes in the fake broker
@@ -200,8 +201,11 @@ def cluster(tmp_path_factory):
         Daemon(broker.url, config=Daemon(broker.url).config_text(silences)) as daemon,
     ):
 
+        def words(name, *arguments):
+            return [name, *([recording] if name == "replay" else []), *arguments, "--config", str(daemon.config)]
+
         def command(name, *arguments):
-            result = run(name, *([recording] if name == "replay" else []), *arguments, "--config", str(daemon.config))
+            result = run(*words(name, *arguments))
             assert result.code in (0, 1), result
             return result
 
@@ -220,7 +224,7 @@ def cluster(tmp_path_factory):
         daemon.wait_ready()
         wait_until(has_metadata, "the metadata of all abandoned cursors")
         daemon.wait_polls(2)
-        yield types.SimpleNamespace(daemon=daemon, run=command, api=api)
+        yield types.SimpleNamespace(daemon=daemon, words=words, run=command, api=api)
 
 
 def size(count):
@@ -241,7 +245,7 @@ def api_row(item):
 
 @pytest.mark.parametrize("command", ["scan", "replay"])
 def test_table_has_the_expected_counts_sizes_and_row_order(cluster, command):
-    text = cluster.run(command, "--all").out
+    text = on_terminal(*cluster.words(command, "--all"), columns=200, NO_COLOR="1")  # wide enough for every column
     states = counts(CURSORS)
     assert f"This removal would free {size(reclaimable(CURSORS))}." in text
     old = sum("live" in subscriptions for subscriptions in CLUSTER.values())  # Their backlogs are in old ledgers.

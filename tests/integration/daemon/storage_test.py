@@ -1,11 +1,7 @@
 """A first scan accounts for the storage of loaded and unloaded topics, and its table fits on one screen."""
 
 import json
-import os
-import pty
 import re
-import subprocess
-import termios
 
 from support.fake_bookie import Bookie
 from support.fake_broker import (
@@ -18,7 +14,8 @@ from support.fake_broker import (
     Topic,
     topic_path,
 )
-from support.program import BINARY, FAST, options, run, scan, states
+from support.program import FAST, options, run, scan, states
+from support.terminal import on_terminal
 
 MIB = 1 << 20
 
@@ -36,25 +33,6 @@ class Consumed(Topic):
 
 def unloaded_leak():
     return Topic("orders", Subscription("gone", backlog=120, idle_days=30), parked=True)
-
-
-def on_terminal(*arguments, **environment):
-    """Returns the standard output of tidemark on a terminal with 80 columns."""
-    reader, writer = pty.openpty()
-    termios.tcsetwinsize(writer, (24, 80))
-    inherited = {name: value for name, value in os.environ.items() if name != "NO_COLOR"}
-    with subprocess.Popen(
-        [BINARY, *arguments], stdout=writer, stderr=subprocess.DEVNULL, env={**inherited, **environment}
-    ):
-        os.close(writer)
-        output = b""
-        try:
-            while chunk := os.read(reader, 65536):
-                output += chunk
-        except OSError:  # Linux reports the end of a terminal's output as an error
-            pass
-    os.close(reader)
-    return output.decode().replace("\r\n", "\n")
 
 
 def test_only_the_largest_healthy_topics_are_inspected():
@@ -202,6 +180,8 @@ def test_the_table_fits_on_one_screen():
         assert re.search(r"Ask the owner whether 'export-.* and 29 more", " ".join(text.split())), text
         assert "\x1b" not in text and "\x1b[1m" in on_terminal(*arguments)
         everything = run(*arguments, "--all").out
+        assert max(map(len, everything.splitlines())) <= 120
+        assert max(map(len, on_terminal(*arguments, "--all", NO_COLOR="1").splitlines())) <= 80
         assert all(f" {name} " in everything for name in names)
 
 

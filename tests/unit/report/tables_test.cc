@@ -74,7 +74,7 @@ TEST_CASE("the table shows groups, subscriptions, other findings and coverage") 
     INFO(part);
     CHECK(std::exchange(previous, text.find(part)) < text.find(part));
   }
-  CHECK(contains(line_with(text, {"held_without_cursor"}), "persistent://acme/orders/events-partition-1"));
+  CHECK(contains(line_with(text, {"held_without_cursor"}), " acme/orders/events-partition-1"));
   CHECK(contains(text, "2.0 GB in the open ledger"));
   CHECK(contains(text, "Evaluated 5 of 7 topics and partitions; 2 unknown (beta/jobs 2)."));
   CHECK_FALSE(contains(text, "\x1b"));
