@@ -4,7 +4,7 @@ channels:
   - conda-forge
   - nodefaults
 dependencies:
-  # Build tools. npm, from nodejs, downloads Chart.js.
+  # Build tools. npm, from nodejs, downloads Chart.js and React.
   - binutils >=2.40
   - cmake >=3.25,<5
   - gxx >=12,<17

@@ -21,4 +21,4 @@ target_compile_definitions(tidemark_asio INTERFACE BOOST_ASIO_SEPARATE_COMPILATI
 add_library(tidemark_boost INTERFACE)
 target_link_libraries(tidemark_boost INTERFACE Boost::headers)
 
-include(cmake/chart_js.cmake)
+include(cmake/ui_libraries.cmake)

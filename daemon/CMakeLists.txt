@@ -18,8 +18,9 @@ file(GLOB ui_files CONFIGURE_DEPENDS tidemark/web/ui/[a-z]*[a-z])
 set(embed_ui ${PROJECT_SOURCE_DIR}/cmake/embed_ui.cmake)
 add_custom_command(
   OUTPUT ui_files.cc
-  COMMAND ${CMAKE_COMMAND} "-DFILES=${ui_files}" -DCHART_JS=${CHART_JS} -DOUTPUT=ui_files.cc -P ${embed_ui}
-  DEPENDS ${ui_files} ${CHART_JS} ${embed_ui}
+  COMMAND ${CMAKE_COMMAND} "-DFILES=${ui_files}" -DCHART_JS=${CHART_JS} -DREACT_JS=${REACT_JS}
+          -DREACT_DOM_JS=${REACT_DOM_JS} -DOUTPUT=ui_files.cc -P ${embed_ui}
+  DEPENDS ${ui_files} ${CHART_JS} ${REACT_JS} ${REACT_DOM_JS} ${embed_ui}
   VERBATIM)
 
 # This target runs in every build, so that the commit is never stale.

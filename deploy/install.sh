@@ -32,7 +32,8 @@ die() {
 declare -A groups=(
   [build]="g++ cmake ninja-build mold libboost-url-dev|libboost-url1.83-dev|libboost-url1.81-dev libcli11-dev libre2-dev
     libsimdjson-dev libcrypt-dev libspdlog-dev libssl-dev libutf8proc-dev libxxhash-dev libyaml-cpp-dev
-    libjs-chart.js libprotobuf-dev libzstd-dev prometheus-cpp-dev protobuf-compiler rapidjson-dev zlib1g-dev"
+    libjs-chart.js libprotobuf-dev libzstd-dev node-react node-react-dom prometheus-cpp-dev protobuf-compiler
+    rapidjson-dev zlib1g-dev"
   [test]="libcatch2-dev|catch2 ca-certificates curl git jq openssl python3-pytest python3-pytest-xdist python3-venv
     python3-jsonschema python3-yaml libnss-wrapper microsocks openssh-client python3-asyncssh tinyproxy-bin zstd"
   [pulsar]="openjdk-21-jre-headless|openjdk-17-jre-headless maven ca-certificates curl jq python3-venv"

@@ -20,12 +20,13 @@ tests/run.sh runs these parts:
   lint         clang-format, shellcheck, ruff and clang-tidy's coroutine checks; on new files also
                all clang-tidy checks, ESLint, TypeScript and mypy (needs PyPI and npm)
   alerts       unit tests of the alert rules
+  pages        every page of the web UI in headless Chromium, without an error in the console
 
 tests/run.sh full runs all of the above, and adds:
   sanitizers   unit, replay and daemon tests under AddressSanitizer and UndefinedBehaviorSanitizer
   simulation   simulated weeks of traffic and faults, the forecast and advice scores, and short benchmark runs
   slow         100 kills of the daemon, OpenAPI, notifications, dashboards and Helm (needs PyPI, npm and micromamba)
-  ui           the web UI in headless Chromium (needs npm)
+  ui           all tests of the web UI, instead of `pages` (needs npm)
   standalone   all tests on a standalone Pulsar 4.0, with OAuth2, Prometheus and the tutorial (needs npm)
   cluster      real Pulsar 4.0 clusters with faults, full disks, TLS and 45 days of history
 
@@ -125,6 +126,13 @@ part_slow() {
 }
 
 part_ui() { install_node && deploy/install.sh browser && build default programs incident_demo && run_pytest tests/ui; }
+
+part_pages() {
+  source deploy/activate.sh
+  [[ -z $TIDEMARK_CONDA ]] || { echo "the web UI's tests need Debian's Chromium" && return "$skip_status"; }
+  deploy/install.sh browser && build default programs && run_pytest tests/ui/pages_test.py
+}
+
 part_standalone() { install_node && run_e2e standalone; }
 
 # part_cluster [VERSION...]

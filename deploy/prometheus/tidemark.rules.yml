@@ -79,7 +79,7 @@ groups:
             name, or use a reader.
           largest_groups: *largest_groups
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#subscription_count_growth
-          ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&group={{ urlquery $labels.group }}&state=abandoned,suspect,unused,idle
+          ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule=subscription_count_growth&namespace={{ urlquery $labels.pulsar_namespace }}
 
       - alert: TidemarkConsumerBehind
         expr: object:tidemark_finding:recent{rule=~"ack_hole|unacked_blocked|lagging", severity="warning"}
@@ -221,7 +221,7 @@ groups:
             The disks also hold {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B
             of {{ . | first | label "part" }} data.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_growth_flat_traffic
-          ui_url: https://tidemark.example.com/#/?cluster={{ urlquery $labels.pulsar_cluster }}
+          ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule=disk_growth_flat_traffic
 
       # The ticket. It stays open while the page fires.
       - alert: TidemarkDiskFullForecast
@@ -249,7 +249,7 @@ groups:
             {{- with . | first | label "bookie" }}{{ if ne . $first }}, on bookie {{ . }}{{ end }}{{ end }}.{{ end }}
           largest_disk_use: *largest_disk_use
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
-          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}
+          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&rule=disk_full_forecast
 
       # The page. When a bookie becomes read-only, TidemarkBookieReadOnly pages, and this alert covers the other bookies.
       # A disk that pages only because it is near its limit, or is held, has no reliable date, so the summary gives its usage.
@@ -273,7 +273,7 @@ groups:
           description: *disk_outlook
           largest_disk_use: *largest_disk_use
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
-          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}
+          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&rule=disk_full_forecast
 
       - alert: TidemarkReclaimStuck
         expr: object:tidemark_finding:recent{rule="reclaim_stuck", severity="warning"}
@@ -409,7 +409,7 @@ groups:
           description: >-
             Client lookups may be affected too. Findings for the affected topics may be out of date.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#admin_api_stall
-          ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
+          ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule=admin_api_stall
 
   - name: tidemark-health
     rules:

@@ -19,7 +19,7 @@ sysroot=$build/sysroot
 with_dependencies=(libc6-dev libcrypt-dev libprotobuf-dev libre2-dev libssl-dev libutf8proc-dev libyaml-cpp-dev
   libzstd-dev zlib1g-dev)
 with_source=(libfmt-dev libsimdjson-dev libxxhash-dev prometheus-cpp-dev)
-without_dependencies=(libcli11-dev libjs-chart.js libspdlog-dev rapidjson-dev)
+without_dependencies=(libcli11-dev libjs-chart.js libspdlog-dev node-react node-react-dom rapidjson-dev)
 for_image=(busybox-static ca-certificates)
 # Dependencies of which no code ends up in the programs.
 not_bundled='^(libnsl-dev|libtirpc-dev|linux-libc-dev)$'
@@ -96,7 +96,7 @@ private_apt download "${packages[@]}"
 bundled=()
 for deb in *.deb; do
   dpkg-deb --extract "$deb" "$sysroot"
-  if [[ ${deb%%_*} =~ -dev$|^libjs- && ! ${deb%%_*} =~ $not_bundled ]]; then bundled+=("$deb"); fi
+  if [[ ${deb%%_*} =~ -dev$|^libjs-|^node- && ! ${deb%%_*} =~ $not_bundled ]]; then bundled+=("$deb"); fi
 done
 for package in "${with_source[@]}"; do
   # Debian 13 has a static simdjson.

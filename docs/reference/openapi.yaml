@@ -24,7 +24,7 @@ paths:
                 properties:
                   version: {type: string}
                   now_ms: {type: integer}
-                  clusters: {type: array, items: {$ref: "#/components/schemas/ClusterStatus"}}
+                  clusters: {description: In the order of the configuration., type: array, items: {$ref: "#/components/schemas/ClusterStatus"}}
               example:
                 version: 1.0.0
                 now_ms: 1767225612000
@@ -157,9 +157,10 @@ paths:
         - name: sort
           in: query
           description: |
-            `state` orders by how bad the state is, and then by size. `reclaimable` is the order of `tidemark scan`.
-            Unknown values count as the smallest.
-          schema: {enum: [state, reclaimable, pinned, backlog, backlog_age, age, topic, subscription], default: state}
+            `state` orders by how bad the state is, and then by size. `reclaimable` is the order of `tidemark scan`, and
+            `frees` that of `frees_bytes`. A collapsed group sorts by its name and its namespace. Unknown values count as the smallest,
+            and so does the `age` of a subscription that is `ok`.
+          schema: {enum: [state, reclaimable, frees, pinned, backlog, backlog_age, age, topic, subscription], default: state}
         - name: order
           in: query
           description: The default is `asc` for `topic` and `subscription`, and otherwise `desc`.
@@ -221,6 +222,7 @@ paths:
                     sizes_estimated: false
                     pinned_bytes: 700000000000
                     reclaimable_bytes: 32000000000
+                    frees_bytes: 32000000000
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -254,6 +256,9 @@ paths:
           in: query
           description: Lists the unknown names of `remove` in `missing`, instead of responding with 404.
           schema: {type: boolean, default: false}
+        - $ref: "#/components/parameters/search"
+        - {name: limit, in: query, description: The most cursors to list., schema: {type: integer, minimum: 0, maximum: 1000, default: 1000}}
+        - $ref: "#/components/parameters/offset"
       responses:
         "200":
           description: The topic.
@@ -277,7 +282,9 @@ paths:
                   - {id: 1041, entries: 100, bytes: 1000, offloaded: true, part: reclaimable, freed: true}
                   - {id: 1077, entries: 100, bytes: 1000, offloaded: false, part: reclaimable, freed: true}
                   - {id: 1103, entries: 50, bytes: 500, offloaded: false, part: pinned, freed: false}
+                candidates: 1
                 total_cursors: 1
+                matching_cursors: 1
                 cursors:
                   - subscription: checkout-7d9f8b6c5d-x2k4q
                     kind: subscription
@@ -293,6 +300,8 @@ paths:
                     offset_bytes: 0
                     backlog_entries: 250
                     pinned_bytes: 2500
+                total_on_other_partitions: 0
+                on_other_partitions: []
                 missing: []
                 selection:
                   subscriptions: 1
@@ -412,6 +421,7 @@ paths:
         - $ref: "#/components/parameters/namespace"
         - $ref: "#/components/parameters/topic"
         - {name: subscription, in: query, schema: {type: string}}
+        - {name: group, in: query, description: Only the findings about this name group., schema: {type: string}}
         - name: cursor_states
           in: query
           description: Whether to include the findings that report a cursor state, such as `abandoned`.
@@ -575,7 +585,7 @@ components:
     search:
       name: search
       in: query
-      description: Text that the topic or subscription name must contain, ignoring ASCII case. An asterisk matches any text.
+      description: Text that the topic, the subscription or the owner must contain, ignoring ASCII case and spaces around the text. An asterisk matches any text.
       schema: {type: string}
     states:
       name: state
@@ -898,6 +908,12 @@ components:
         silenced: {type: [string, "null"], description: The reason of the silence that matches the subscription.}
         protected: {type: [string, "null"], description: Why cleanup must keep the subscription.}
         owner: *text
+        owners:
+          x-optional: true
+          description: Up to ten owners of the members, with null for those without one. Only `/api/v1/subscriptions` has this field.
+          type: array
+          items: *text
+        owner_count: {x-optional: true, type: integer, description: "The length of `owners` without its limit. Only `/api/v1/subscriptions` has this field."}
         last_consumer: {$ref: "#/components/schemas/LastConsumer"}
         origin: {$ref: "#/components/schemas/Origin"}
         group: {type: [string, "null"], description: "The name group, if the subscription is abandoned, unused, suspect or idle."}
@@ -913,6 +929,8 @@ components:
         sizes_estimated: &estimated {type: boolean, description: "The pinned and reclaimable bytes are estimates, as on a scalable topic."}
         size_age_seconds: {type: [integer, "null"], description: The time since the sizes were measured. Null if they are current.}
         pinned_bytes: *integer
+        pinned_complete: {x-optional: true, type: boolean, description: "False if `pinned_bytes` is a lower bound. Only `/api/v1/subscriptions` has this field."}
+        frees_bytes: {type: [integer, "null"], description: The storage freed by removing only this subscription or group. Null if it is in use.}
         reclaimable_bytes:
           description: |
             The storage freed by removing the subscription together with any that pin the same oldest ledger. It is given
@@ -993,9 +1011,11 @@ components:
                   `unknown`: the position of a cursor is unknown.
                 enum: [reclaimable, pinned, retained, unknown]
               freed: {type: boolean, description: True if removing the subscriptions in `remove` deletes the ledger.}
+        candidates: {type: integer, description: The subscriptions on all partitions that the default plan lists.}
         total_cursors: {type: integer}
+        matching_cursors: {type: integer, description: The cursors that match `search`.}
         cursors:
-          description: Up to 1,000 cursors, the slowest first.
+          description: One page of the matching cursors, the slowest first.
           type: array
           items:
             type: object
@@ -1014,6 +1034,23 @@ components:
               offset_bytes: {type: [integer, "null"], description: The bytes in `ledgers` up to the mark-delete position.}
               backlog_entries: *integer
               pinned_bytes: *integer
+        total_on_other_partitions: {type: integer}
+        on_other_partitions:
+          description: Up to `limit` matching subscriptions that this partition lacks, by name.
+          type: array
+          items:
+            type: object
+            properties:
+              subscription: {type: string}
+              kind: {$ref: "#/components/schemas/Kind"}
+              state: {$ref: "#/components/schemas/State"}
+              severity: {$ref: "#/components/schemas/Severity"}
+              plannable: {type: boolean}
+              selected: {type: boolean}
+              silenced: *text
+              protected: *text
+              owner: *text
+              partition: {type: string, description: The partition on which its state is the worst.}
         missing: {type: array, items: {type: string}, description: See `ignore_missing`.}
         selection:
           description: What removing the selected subscriptions together would free. Null if none is selected.

@@ -16,6 +16,9 @@ module.exports = [
       "prefer-const": "error",
     },
   },
-  { files: webUi, languageOptions: { globals: { ...globals.browser, Chart: "readonly" } } },
+  {
+    files: webUi,
+    languageOptions: { globals: { ...globals.browser, Chart: "readonly", React: "readonly", ReactDOM: "readonly" } },
+  },
   { ignores: webUi, languageOptions: { globals: globals.node } },
 ];

@@ -93,6 +93,7 @@ def test_tarball_has_the_licenses_of_the_bundled_libraries(tmp_path):
         "glibc",
         "libxcrypt",
         "libzstd",
+        "node-react",
         "openssl",
         "prometheus-cpp",
         "protobuf",

@@ -1,17 +1,20 @@
 """Drives the web UI in headless Chromium."""
 
 import contextlib
+import json
 import os
+import re
 import shlex
 import shutil
 import urllib.parse
+import urllib.request
 
 from selenium import webdriver
 from selenium.common.exceptions import StaleElementReferenceException
 from selenium.webdriver.chrome.service import Service
 from selenium.webdriver.common.by import By
 
-from support.waiting import wait_until
+from support.waiting import TIMEOUT, wait_until
 
 LEAK = {"topic": "persistent://shop/clicks/raw-0", "subscription": "dashboard-trial"}  # incident_demo's largest leak
 GROUP_TOPIC = "persistent://analytics/reports/sales-0"  # a topic of incident_demo with many generated subscriptions
@@ -37,6 +40,31 @@ def plan_arguments(browser):
     browser.click("#plan")
     browser.wait_text("dialog .command", "tidemark plan")
     return shlex.split(browser.run("return document.querySelector('dialog .command code').textContent"))[2:]
+
+
+def api(url, path, **parameters):
+    """Returns a response of the JSON API of the daemon at `url`."""
+    with urllib.request.urlopen(f"{url}api/v1{fragment(path, **parameters)[1:]}", timeout=TIMEOUT) as response:
+        return json.load(response)
+
+
+def size_in(text):
+    number, unit = re.search(r"([\d.]+) ([kMG]?B)", text).groups()
+    return float(number) * {"B": 1, "kB": 1e3, "MB": 1e6, "GB": 1e9}[unit]
+
+
+def column(browser, title):
+    """Returns the texts of a table column, or [] if the table is not shown yet."""
+    titles = browser.texts("th")
+    return browser.texts(f"td:nth-child({titles.index(title) + 1})") if title in titles else []
+
+
+def assert_only_failed_requests(browser, pattern):
+    browser.driver.get("about:blank")
+    messages = browser.console()
+    assert messages and all(re.search(f"Failed to load resource.*({pattern})", message) for message in messages), (
+        messages
+    )
 
 
 class Browser:
@@ -77,11 +105,34 @@ class Browser:
             {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": False},
         )
 
+    def set_latency(self, milliseconds):
+        """Delays every response."""
+        self.driver.execute_cdp_cmd("Network.enable", {})
+        self.driver.execute_cdp_cmd(
+            "Network.emulateNetworkConditions",
+            {"offline": False, "latency": milliseconds, "downloadThroughput": -1, "uploadThroughput": -1},
+        )
+
     def open(self, url):
         """Loads `url` in a new document and waits until the page is rendered."""
         self.driver.get("about:blank")
         self.driver.get(url)
+        self.wait_rendered()
+
+    def wait_rendered(self):
+        """Waits until the page shows the responses for its URL."""
+        self.run("return new Promise(requestAnimationFrame)")
         self.wait(lambda: self.all("main[aria-busy=false]"), "the page is rendered")
+
+    def is_in_view(self, selector):
+        """True if the first matching element is inside the window, and nothing covers or clips its corners."""
+        return self.run(
+            """const element = document.querySelector(arguments[0]);
+               const box = element.getBoundingClientRect();
+               return [[box.left + 4, box.top + 4], [box.right - 4, box.bottom - 4]].every(
+                 ([x, y]) => element.contains(document.elementFromPoint(x, y)));""",
+            selector,
+        )
 
     def run(self, script, *arguments):
         """Runs the body of a JavaScript function. If it returns a promise, waits for its value."""

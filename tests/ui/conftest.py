@@ -7,6 +7,7 @@ import pytest
 from support.demo import running_demo
 from support.program import INCIDENT_DEMO
 from ui.browser import Browser
+from ui.clusters import cluster_with_long_names
 
 AXE_PACKAGE = "axe-core@4.14.1"
 
@@ -15,6 +16,13 @@ AXE_PACKAGE = "axe-core@4.14.1"
 def demo(tmp_path_factory):
     """The URL of a running demo with all incidents."""
     with running_demo(tmp_path_factory.mktemp("demo"), INCIDENT_DEMO) as url:
+        yield url
+
+
+@pytest.fixture(scope="module")
+def long_names():
+    """The URL of a daemon for a small cluster with very long names."""
+    with cluster_with_long_names() as url:
         yield url
 
 
@@ -28,9 +36,25 @@ def chromium():
 def browser(chromium):
     """A browser whose console must be empty at the end of the test."""
     chromium.emulate()
+    chromium.set_latency(0)
     yield chromium
     chromium.driver.get("about:blank")
     assert chromium.console() == []
+
+
+@pytest.fixture
+def show(browser, serve):
+    """A function that starts a daemon, opens a page once `ready`, and returns the daemon. The page is closed before the daemon stops."""
+
+    def start(url, page="", ready=True, **settings):
+        daemon = serve(url, poll__interval="2s", **settings)
+        if ready:
+            daemon.wait_ready()
+        browser.open(f"http://{daemon.address}/{page}")
+        return daemon
+
+    yield start
+    browser.driver.get("about:blank")
 
 
 @pytest.fixture(scope="session")

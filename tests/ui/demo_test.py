@@ -1,19 +1,12 @@
 """The main flows of the web UI on the demo. The `browser` fixture fails any test that leaves an error in the console."""
 
-import json
 import re
-import threading
-import urllib.parse
-import urllib.request
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
-import yaml
 from selenium.webdriver.common.keys import Keys
 
-from support.program import ROOT, parse_metrics
-from support.waiting import TIMEOUT
-from ui.browser import DEMO_PAGES, GROUP_TOPIC, LEAK, fragment, plan_arguments
+from ui.browser import DEMO_PAGES, GROUP_TOPIC, LEAK, api, column, fragment, plan_arguments, size_in
+from ui.proxy import Proxy
 
 PAGE_CONTENT = {
     "overview": "Largest subscription groups",
@@ -24,23 +17,6 @@ PAGE_CONTENT = {
     "bookies": "All bookies",
     "status": "Whole cluster",
 }
-UNITS = {"B": 1, "kB": 1e3, "MB": 1e6, "GB": 1e9}
-
-
-def api(demo, path, **parameters):
-    with urllib.request.urlopen(f"{demo}api/v1{fragment(path, **parameters)[1:]}", timeout=TIMEOUT) as response:
-        return json.load(response)
-
-
-def size_in(text):
-    number, unit = re.search(r"([\d.]+) ([kMG]?B)", text).groups()
-    return float(number) * UNITS[unit]
-
-
-def column(browser, title):
-    """Returns the texts of a table column, or [] if the table is not shown yet."""
-    titles = browser.texts("th")
-    return browser.texts(f"td:nth-child({titles.index(title) + 1})") if title in titles else []
 
 
 @pytest.mark.parametrize("theme", ["light", "dark"])
@@ -102,7 +78,7 @@ def test_subscription_page_shows_the_consumer_that_names_the_owner(browser, demo
 def test_overview_leads_to_a_plan_for_the_largest_leak(browser, demo):
     browser.open(demo)
     overview = api(demo, "overview")
-    assert size_in(browser.wait_text(".totals", "Reclaimable:")) == pytest.approx(
+    assert size_in(browser.wait_text(".totals", "Reclaimable with the default plan:")) == pytest.approx(
         overview["reclaimable_bytes"], rel=0.02
     )
     assert {"This disk", "All ledger disks", "Publish rate (right axis)"} <= set(browser.texts(".legend > span"))
@@ -110,7 +86,7 @@ def test_overview_leads_to_a_plan_for_the_largest_leak(browser, demo):
     assert "such as 'dashboard-trial'" in browser.wait_text(".steps li", "tidemark plan")
 
     browser.click("a", "dashboard-trial")
-    assert "team-clicks" in browser.wait_text(".card", "What to do")
+    assert "team-clicks" in browser.wait_text(".card", "Next steps")
     assert browser.run(
         "return Object.values(Chart.instances).map((chart) => chart.data.datasets[0].data.length > 10)"
     ) == [True, True]
@@ -189,7 +165,7 @@ def test_sorting_and_pagination(browser, demo):
     browser.wait_text("th[aria-sort=descending]", "Pinned")
     first_page = sizes()
     assert len(first_page) == 50 and first_page == sorted(first_page, reverse=True)
-    browser.click("#page-Next")
+    browser.click(".pager a[rel=next]")
     browser.wait_text(".pager", "Rows 51–100 of")
     assert max(sizes()) < first_page[25]
     browser.click("#sort-pinned")
@@ -223,7 +199,7 @@ def test_group_shows_how_many_members_are_in_its_state(browser, demo):
 def test_labels_say_what_is_measured(browser, demo):
     for page, selector, text in [
         (DEMO_PAGES["overview"], ".card", "Used space"),
-        (DEMO_PAGES["bookies"], "th", "Reaches usage limit"),
+        (DEMO_PAGES["bookies"], "th", "Full on"),
         (DEMO_PAGES["topic"], ".legend", "Pinned, not reclaimable"),
     ]:
         browser.open(demo + page)
@@ -262,44 +238,15 @@ def test_topic_shows_what_a_selection_frees(browser, demo):
 
 def test_finding_shows_the_evidence_that_its_remedy_refers_to(browser, demo, axe_violations):
     browser.open(demo + fragment("findings", rule="stale_topic_metadata"))
-    browser.wait_text(".findings p", "names in the evidence")
+    browser.wait_text(".next-step", api(demo, "findings/search", rule="stale_topic_metadata")["findings"][0]["remedy"])
     browser.click("summary")
-    browser.wait_text(".facts", "names persistent://shop/imports/feed-partition-2")
+    browser.wait_text(".facts", "Names persistent://shop/imports/feed-partition-2")
     assert axe_violations() == []
 
 
 def test_a_group_of_findings_shows_its_total_size(browser, demo):
     browser.open(demo + fragment("findings", rule="abandoned"))
     browser.wait_text(".findings p", "cursors pin at least")
-
-
-def test_alert_links_open_their_object(browser, demo):
-    """Fills each alert's ui_url with the labels of the demo's findings, as Prometheus does."""
-    with urllib.request.urlopen(demo + "metrics", timeout=TIMEOUT) as response:
-        samples = parse_metrics(response.read().decode())
-    findings = {labels["rule"]: labels for name, labels, _ in samples if name == "tidemark_finding"}
-    findings.setdefault(
-        "quota_forecast", findings["growth_without_publishers"]
-    )  # The demo reaches no quota yet. Both findings name a topic.
-    groups = yaml.safe_load((ROOT / "deploy/prometheus/tidemark.rules.yml").read_text())["groups"]
-    opened = set()
-    for alert in (rule for group in groups for rule in group["rules"] if "alert" in rule):
-        rules = re.search(r'rule=~?"(.*?)"|$', alert["expr"])[1] or ""
-        if alert["alert"] == "TidemarkSubscriptionAbandoned":
-            rules = "abandoned|suspect"
-        for labels in filter(None, map(findings.get, rules.split("|"))):
-            url = re.sub(
-                r"{{ urlquery \$labels\.(\w+) }}",
-                lambda match: urllib.parse.quote_plus(labels.get(match[1], "")),
-                alert["annotations"]["ui_url"],
-            )
-            browser.open(url.replace("https://tidemark.example.com/", demo))
-            assert (
-                browser.all(".card") and not browser.all(".message") and "No matching" not in browser.texts("#page")[0]
-            ), url
-            assert labels.get("subscription", labels.get("bookie", "")) in browser.texts("#page")[0], url
-            opened.add(re.search(r"#/(\w*)", url)[1])
-    assert opened == {"", "subscriptions", "subscription", "topic", "findings", "bookies"}
 
 
 def test_keyboard_reaches_the_plan_and_returns(browser, demo):
@@ -351,23 +298,8 @@ def test_content_security_policy_blocks_injected_code(browser, demo):
 
 
 def test_works_under_a_path_prefix(browser, demo):
-    outside = []
-
-    class Proxy(BaseHTTPRequestHandler):
-        def do_GET(self):
-            if not self.path.startswith("/tools/tidemark/"):
-                outside.append(self.path)
-                return self.send_error(404)
-            with urllib.request.urlopen(demo + self.path.removeprefix("/tools/tidemark/"), timeout=TIMEOUT) as response:
-                self.send_response_only(response.status)
-                for header in response.getheaders():
-                    self.send_header(*header)
-                self.end_headers()
-                self.wfile.write(response.read())
-
-    with ThreadingHTTPServer(("127.0.0.1", 0), Proxy) as proxy:
-        threading.Thread(target=proxy.serve_forever, daemon=True).start()
-        base = f"http://127.0.0.1:{proxy.server_address[1]}/tools/tidemark/"
+    with Proxy(demo, prefix="/tools/tidemark/") as proxy:
+        base = proxy.url
         for page, content in PAGE_CONTENT.items():
             browser.open(base + DEMO_PAGES[page])
             browser.wait_text("#page", content)
@@ -377,5 +309,4 @@ def test_works_under_a_path_prefix(browser, demo):
         browser.open(base)
         assert plan_arguments(browser)
         browser.driver.get("about:blank")
-        proxy.shutdown()
-    assert outside == []
+    assert proxy.outside == []

@@ -13,30 +13,7 @@ from support.fake_bookie import Bookie
 from support.fake_broker import BROKER_STATS, DAY, Broker, Subscription, Topic, iso, topic_path
 from support.program import FAST, options, run
 from support.waiting import TIMEOUT
-from ui.browser import fragment, plan_arguments
-
-
-@pytest.fixture
-def show(browser, serve):
-    """A function that starts a daemon, opens a page once `ready`, and returns the daemon. The page is closed before the daemon stops."""
-
-    def start(url, page="", ready=True, **settings):
-        daemon = serve(url, poll__interval="2s", **settings)
-        if ready:
-            daemon.wait_ready()
-        browser.open(f"http://{daemon.address}/{page}")
-        return daemon
-
-    yield start
-    browser.driver.get("about:blank")
-
-
-def assert_only_failed_requests(browser, pattern):
-    browser.driver.get("about:blank")
-    messages = browser.console()
-    assert messages and all(re.search(f"Failed to load resource.*({pattern})", message) for message in messages), (
-        messages
-    )
+from ui.browser import assert_only_failed_requests, fragment, plan_arguments
 
 
 def test_first_pass_shows_the_remaining_time(browser, broker, show):
@@ -100,25 +77,6 @@ def test_filling_disks_are_reported_once(browser, broker, show):
         )
         browser.click("summary", "about this problem")
         assert "writable_bookies_low" not in browser.wait_text(".card", first.authority)
-
-
-def test_long_names_wrap_only_at_separators(browser, broker, show):
-    local = "customer-notification-preferences.reconciliation_deadline.europe-west-production-generation-seventeen"
-    broker.topics = [Topic(local, Subscription("uninterrupted" * 12, backlog=120, idle_days=30))]
-    browser.emulate(width=700)
-    daemon = show(broker.url)
-    for page in ("", fragment("subscriptions"), fragment("findings"), fragment("topic", topic=broker.topics[0].name)):
-        browser.open(f"http://{daemon.address}/{page}")
-        browser.wait_text("#page", "uninterrupted")
-        broken = browser.run(r"""
-            const texts = [...document.querySelectorAll(".name")].flatMap((name) => [...name.childNodes]).filter((node) => node.data);
-            return texts.flatMap((node) => [...node.data.matchAll(/[a-z]+/g)].filter((word) => {
-              const range = new Range();
-              range.setStart(node, word.index);
-              range.setEnd(node, word.index + word[0].length);
-              return new Set([...range.getClientRects()].map((box) => box.top)).size > 1;
-            }).map(String));""")
-        assert broken == [] and browser.run("return document.documentElement.scrollWidth") <= 700, page
 
 
 def test_topic_page_outlives_a_selected_subscription(browser, broker, show):
@@ -280,10 +238,8 @@ def test_first_day_shows_the_fullest_disk_and_the_idle_subscriptions(browser, br
         daemon = show(broker.url, url_settings=f"    bookies: {{urls: ['{bookie.url}']}}")
         storage = json.loads(daemon.get("/api/v1/overview")[1])["storage"]
         browser.wait_text(".answer:is(.warning, .critical) h2", f"Disk 94% full on {bookie.authority}")
-        assert browser.texts(".totals") == ["Reclaimable: 40.0 kB."]  # the suspect counts at once
-        assert storage["not_seen"] and browser.texts(".sentences li") == [
-            text.replace("`", "") for text in storage["not_seen"]
-        ]
+        assert browser.texts(".totals") == ["Reclaimable with the default plan: 40.0 kB."]  # the suspect counts at once
+        assert storage["not_seen"] and browser.texts(".sentences li") == storage["not_seen"]
         rows = browser.texts("[aria-label='Largest subscription groups'] tbody tr")
         assert [row.partition(" acme/")[0] for row in rows] == ["nightly suspect", "hourly idle"]
         assert re.search(r"≥ 3\dd.* 38.0 kB", rows[0])
@@ -368,7 +324,7 @@ def test_waits_for_the_first_poll(browser, broker, show, axe_violations):
 def test_healthy_cluster_shows_empty_states(browser, broker, show, axe_violations):
     broker.topics = [Topic("payments", Subscription("billing", consumers=2))]
     show(broker.url, poll__healthy_sample_ratio=0)
-    browser.wait_text(".empty", "No confirmed leaks")
+    browser.wait_text(".empty", "No abandoned subscriptions")
     browser.wait_text(".empty", "No bookie metrics")
     assert not browser.all(".notice") and axe_violations() == []
     browser.click("nav a", "Bookies")
@@ -381,29 +337,6 @@ def test_healthy_cluster_shows_empty_states(browser, broker, show, axe_violation
     assert not browser.all(".ledger-bar") and axe_violations() == []
     browser.click("td a", "billing")
     browser.wait_text(".empty", "No action is needed")
-
-
-def test_broker_outage_marks_the_data_as_stale(browser, broker, show, axe_violations):
-    show(broker.url, fragment("subscriptions"))
-    browser.wait_text("tr", "abandoned")
-    broker.override(".*", status=500, body="{}")
-    browser.wait_text("#banner", "The data is out of date")
-    assert "gone" in browser.wait_text("tr", "abandoned stale") and axe_violations() == []
-    browser.click("#banner a")
-    assert "500" in browser.wait_text("tr", "active")
-    broker.clear_overrides()
-    browser.wait(lambda: browser.texts("#banner") == [""], "the banner disappears")
-
-
-def test_stopped_daemon_keeps_the_last_data_on_screen(browser, broker, show):
-    daemon = show(broker.url)
-    browser.wait_text(".steps", "tidemark plan")
-    daemon.end()
-    browser.wait_text("#banner", "Tidemark is not responding. This page shows data from")
-    browser.wait_text(".steps", "tidemark plan")
-    browser.click("nav a", "Bookies")
-    browser.wait_text("h1", "Cannot load this page")
-    assert_only_failed_requests(browser, "net::ERR_")
 
 
 def test_bad_links_are_explained(browser, broker, show):

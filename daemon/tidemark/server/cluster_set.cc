@@ -157,7 +157,8 @@ boost::asio::awaitable<void> ClusterSet::publish() {
   std::set<std::string> names;
   std::vector<PublishedCluster> results;
   std::vector<std::string> pending;
-  for (const auto& [url, cluster] : clusters_) {
+  for (const config::Cluster& configured : settings_.clusters) {
+    const Cluster& cluster = clusters_.at(configured.url);
     names.insert(cluster.monitor->name());
     if (!cluster.published.result.snapshot) {
       pending.push_back(cluster.monitor->name());
@@ -167,6 +168,7 @@ boost::asio::awaitable<void> ClusterSet::publish() {
     // monitor does not know a broker-reported name until its first poll.
     names.insert(cluster.published.result.snapshot->cluster);
     results.push_back(cluster.published);
+    results.back().pending_before = pending.size();
   }
   context_.metrics.retain_clusters(names);
   return context_.cache.publish(std::move(results), std::move(pending), metric_limits_from_settings(settings_));

@@ -9,6 +9,7 @@
 #include "daemon/tidemark/web/endpoints.h"
 #include "daemon/tidemark/web/finding_groups.h"
 #include "daemon/tidemark/web/json_values.h"
+#include "model/name_glob.h"
 #include "report/text/json.h"
 
 namespace tidemark::daemon::web {
@@ -64,16 +65,23 @@ std::int64_t size_for_sorting(const FindingGroup& group) {
   return group.pinned_bytes;
 }
 
+bool is_about_group(const FindingGroup& match, std::string_view group) {
+  const model::Finding& finding = *match.largest;
+  return model::is_group_named(group, finding.cursor.value_or(""), finding.is_state() ? match.pattern : finding.group);
+}
+
 }  // namespace
 
 http::ServerResponse search_findings(const PollResult& poll, Query& query) {
   const FindingFilter filter(query);
+  const std::string group = query.text("group");
   const auto limit = query.count("limit", kDefaultLimit, kMaxLimit);
   const auto offset = query.count("offset", 0, std::numeric_limits<std::int32_t>::max());
   if (const auto error = query.error()) return error_response(400, *error);
   if (filter.has_rule && !filter.rule && !filter.state)
     return error_response(404, "rule must be the name of a rule or cursor state; see docs/reference/rules.md");
   auto matches = finding_groups(*poll.evaluation, [&](const auto& finding) { return filter.matches(finding); });
+  if (!group.empty()) std::erase_if(matches, [&](const FindingGroup& match) { return !is_about_group(match, group); });
   std::ranges::sort(matches, [](const FindingGroup& a, const FindingGroup& b) {
     return std::tuple(b.largest->severity, size_for_sorting(b), a.largest) <
            std::tuple(a.largest->severity, size_for_sorting(a), b.largest);

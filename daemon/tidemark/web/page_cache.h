@@ -24,6 +24,8 @@ struct PublishedCluster {
   std::shared_ptr<exporter::CardinalityLimiter> limiter = std::make_shared<exporter::CardinalityLimiter>();
   std::string state_file_error = {};       // Why the state file cannot be written. Empty if it can.
   OptionalTime state_file_error_since_ms;  // Start of the poll after which `state_file_error` appeared.
+  // How many of PageCache::pending_clusters() precede this cluster in the configuration.
+  std::size_t pending_before = 0;
 };
 
 // The immutable data from which HTTP responses are built.
@@ -60,6 +62,7 @@ class PageCache {
   const Clock& clock() const { return clock_; }
 
   // Replaces the poll results that are served over HTTP. Completes once their metrics have been rendered.
+  // Both lists are in the order of the configuration.
   boost::asio::awaitable<void> publish(std::vector<PublishedCluster> clusters, std::vector<std::string> pending,
                                        exporter::MetricLimits limits);
 

@@ -7,6 +7,7 @@
 #include <array>
 
 #include "base/text.h"
+#include "base/tokens.h"
 #include "base/url.h"
 #include "model/names.h"
 
@@ -74,6 +75,8 @@ std::string Query::ns() {
   return value;
 }
 
+std::string Query::search() { return std::string(trimmed(text("search"))); }
+
 model::StateSet Query::states() {
   model::StateSet states;
   for (const auto& name : list("state")) {
@@ -86,7 +89,7 @@ model::StateSet Query::states() {
 
 results::Filter Query::subscription_filter() {
   results::Filter filter;
-  filter.search = text("search");
+  filter.search = search();
   filter.states = states();
   filter.ns = ns();
   filter.topic = model::without_partition(topic());

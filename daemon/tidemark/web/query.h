@@ -35,6 +35,8 @@ class Query {
   std::string topic();
   // Returns the query parameter `namespace`, and records an error if it is not "tenant/namespace".
   std::string ns();
+  // Returns the query parameter `search` without the spaces around it.
+  std::string search();
   // Reads the parameter `state`, a list of cursor states.
   model::StateSet states();
   // Reads the parameters that select subscriptions: `search`, `state`, `namespace`, `topic`, `owner` and `group`.

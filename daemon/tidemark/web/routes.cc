@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/formats/json/json_writer.h"
+#include "base/formats/text/gzip.h"
 #include "base/url.h"
 #include "daemon/tidemark/web/audience.h"
 #include "daemon/tidemark/web/endpoints.h"
@@ -47,16 +48,29 @@ http::ServerResponse with_security_headers(http::ServerResponse response) {
   return response;
 }
 
-std::optional<http::ServerResponse> ui_file_response(std::string_view name) {
-  // Build the response for each web UI file once, so that requests share the file's content instead of copying it.
-  static const auto responses = [] {
-    std::map<std::string_view, http::ServerResponse> by_name;
-    for (const auto& file : ui_files()) {
-      by_name[file.name].content_type = file.content_type;
-      by_name[file.name].body = std::make_shared<const std::string>(file.content);
+using ResponsesByName = std::map<std::string_view, http::ServerResponse>;
+
+ResponsesByName make_ui_file_responses(bool gzip) {
+  ResponsesByName responses;
+  for (const auto& file : ui_files()) {
+    std::string body(file.content);
+    if (gzip) {
+      const formats::GzipPrefix compressed(file.content);
+      body = compressed.start() + compressed.finish("");
     }
-    return by_name;
-  }();
+    http::ServerResponse& response = responses[file.name];
+    response.content_type = file.content_type;
+    response.gzip_body = gzip;
+    response.body = std::make_shared<const std::string>(std::move(body));
+  }
+  return responses;
+}
+
+std::optional<http::ServerResponse> ui_file_response(std::string_view name, bool gzip) {
+  // Build the responses once, so that requests share a file's content instead of copying it.
+  static std::array<ResponsesByName, 2> by_encoding;
+  ResponsesByName& responses = by_encoding.at(gzip ? 1 : 0);
+  if (responses.empty()) responses = make_ui_file_responses(gzip);
   const auto found = responses.find(name);
   return found == responses.end() ? std::nullopt : std::optional(with_security_headers(found->second));
 }
@@ -92,8 +106,8 @@ http::ServerResponse respond_for_cluster(const Endpoint& endpoint, const Cluster
 std::optional<http::ServerResponse> route(const PageCache& cache, const http::ServerRequest& request) {
   constexpr std::string_view kUiFolder = "/ui/";
   const std::string_view path = request.path;
-  if (path == "/") return ui_file_response("index.html");
-  if (path.starts_with(kUiFolder)) return ui_file_response(path.substr(kUiFolder.size()));
+  if (path == "/") return ui_file_response("index.html", request.accepts_gzip);
+  if (path.starts_with(kUiFolder)) return ui_file_response(path.substr(kUiFolder.size()), request.accepts_gzip);
   const auto* endpoint = std::ranges::find(kEndpoints, path, &Endpoint::path);
   const Clusters clusters{cache.pages(), cache.pending_clusters()};
   const Audience audience = audience_of(request);

@@ -77,13 +77,16 @@ void write_poll(JsonWriter& json, const PublishedCluster& cluster, const Clock& 
 
 http::ServerResponse get_status(std::span<const PublishedCluster> clusters, const std::vector<std::string>& pending,
                                 const Clock& clock, Audience audience) {
-  std::multimap<std::string_view, const PublishedCluster*> by_name;
-  for (const auto& cluster : clusters) by_name.emplace(cluster.result.snapshot->cluster, &cluster);
-  for (const auto& name : pending) by_name.emplace(name, nullptr);
+  std::vector<std::pair<std::string_view, const PublishedCluster*>> configured;
+  for (const auto& name : pending) configured.emplace_back(name, nullptr);
+  for (std::size_t i = 0; i < clusters.size(); ++i) {
+    const auto position = static_cast<std::ptrdiff_t>(i + clusters[i].pending_before);
+    configured.emplace(configured.begin() + position, clusters[i].result.snapshot->cluster, &clusters[i]);
+  }
   return json_response(formats::json_object([&](JsonWriter& json) {
     json.member("version", TIDEMARK_VERSION);
     json.member("now_ms", clock.now());
-    json.objects("clusters", by_name, [&](const auto& entry) {
+    json.objects("clusters", configured, [&](const auto& entry) {
       json.member("name", entry.first);
       json.object_or_null("poll", entry.second, [&] { write_poll(json, *entry.second, clock, audience); });
     });

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "daemon/tidemark/web/endpoints.h"
+#include "daemon/tidemark/web/freed_alone.h"
 #include "daemon/tidemark/web/json_values.h"
 #include "report/explanation.h"
 
@@ -56,6 +57,7 @@ http::ServerResponse get_subscription(const PollResult& poll, Query& query) {
       auto merged = evaluation.find_subscription(parent, name).value();
       if (!results::lacks_consumer(merged)) merged.reclaimable_bytes = std::nullopt;
       write_subscription(json, merged, evaluation.at_ms);
+      json.member("frees_bytes", bytes_freed_alone(evaluation, merged));
       json.member("plannable", is_plannable(merged));
     });
     json.member("partition", found->topic);

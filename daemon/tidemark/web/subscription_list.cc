@@ -2,11 +2,14 @@
 #include <algorithm>
 #include <array>
 #include <compare>
+#include <ranges>
 #include <tuple>
 #include <utility>
 #include <vector>
 
 #include "daemon/tidemark/web/endpoints.h"
+#include "daemon/tidemark/web/freed_alone.h"
+#include "daemon/tidemark/web/group_owners.h"
 #include "daemon/tidemark/web/json_values.h"
 
 namespace tidemark::daemon::web {
@@ -17,14 +20,27 @@ using results::Subscription;
 // These limits bound the memory of a request. Each row and each group takes about 1 kB.
 constexpr std::size_t kMaxOffset = 10000;
 constexpr std::size_t kMaxGroups = 10000;
+constexpr std::size_t kMaxNamedOwners = 10;
 
-enum class SortKey { kState, kReclaimable, kPinned, kBacklog, kBacklogAge, kAge, kTopic, kSubscription };
-constexpr std::array<std::string_view, 8> kSortKeys{"state",       "reclaimable", "pinned", "backlog",
-                                                    "backlog_age", "age",         "topic",  "subscription"};
+enum class SortKey { kState, kReclaimable, kFrees, kPinned, kBacklog, kBacklogAge, kAge, kTopic, kSubscription };
+constexpr std::array<std::string_view, 9> kSortKeys{"state",       "reclaimable", "frees", "pinned",      "backlog",
+                                                    "backlog_age", "age",         "topic", "subscription"};
 
 // One row of the subscription list: a single subscription, or a group such as "web-*". A group is shown as one of its
 // subscriptions, `Row::worst`, but with the backlog and sizes of the whole group.
 using Row = results::Group;
+
+// A group can span topics, so its row shows the namespace.
+std::string shown_topic(const Row& row) {
+  if (row.members.total() > 1) return std::string(model::namespace_of(row.worst.topic));
+  return model::short_topic_name(results::topic_of(row.worst));
+}
+
+std::string_view shown_name(const Row& row) { return row.members.total() > 1 ? row.worst.group : row.worst.cursor; }
+
+std::optional<Duration> shown_inactivity(const Row& row, TimeMs now) {
+  return last_known_state(row.worst) == model::State::kOk ? std::nullopt : age_to_display(row.worst, now);
+}
 
 // Compares rows by the requested sort key. Ties are broken by name, so that pages neither overlap nor skip rows.
 struct RowOrder {
@@ -45,6 +61,9 @@ struct RowOrder {
     switch (key) {
       case SortKey::kState:
         return results::compare_urgency(a, b);
+      case SortKey::kFrees:
+        if (left.frees_bytes != right.frees_bytes) return left.frees_bytes <=> right.frees_bytes;
+        [[fallthrough]];
       case SortKey::kReclaimable:
         return ranks_before(left, right) <=> ranks_before(right, left);
       case SortKey::kPinned:
@@ -54,13 +73,13 @@ struct RowOrder {
       case SortKey::kBacklogAge:
         return a.backlog_age_ms <=> b.backlog_age_ms;
       case SortKey::kAge:
-        return age_to_display(a, now) <=> age_to_display(b, now);
+        return shown_inactivity(left, now) <=> shown_inactivity(right, now);
       case SortKey::kTopic:
-        return results::topic_of(a) <=> results::topic_of(b);
+        return shown_topic(left) <=> shown_topic(right);
       case SortKey::kSubscription:
         break;
     }
-    return a.cursor <=> b.cursor;
+    return shown_name(left) <=> shown_name(right);
   }
 };
 
@@ -103,8 +122,12 @@ Row row_with_group_totals(results::Group group) {
   return group;
 }
 
-void write_row(JsonWriter& json, const Row& row, TimeMs now) {
+void write_row(JsonWriter& json, const Row& row, const Owners& owners, TimeMs now) {
   write_subscription(json, row.worst, now, &row.members);
+  json.values("owners", owners | std::views::take(kMaxNamedOwners));
+  json.member("owner_count", std::ssize(owners));
+  json.member("pinned_complete", row.pinned.pinned_complete);
+  json.member("frees_bytes", row.frees_bytes);
   json.member("plannable", row.listed > 0);
   json.member("growth_bytes_per_day", row.growth_bytes_per_day);
   json.object_or_null("overlap", row.overlap, [&] {
@@ -136,7 +159,9 @@ http::ServerResponse get_subscriptions(const PollResult& poll, Query& query) {
   std::int64_t subscriptions = 0;
   const auto add = [&](const Subscription& subscription) {
     subscriptions += subscription.kind == model::CursorKind::kSubscription ? 1 : 0;
-    rows.offer(row_with_group_totals(results::make_single_member_group(subscription, evaluation.at_ms)));
+    Row row = row_with_group_totals(results::make_single_member_group(subscription, evaluation.at_ms));
+    row.frees_bytes = bytes_freed_alone(evaluation, subscription);
+    rows.offer(std::move(row));
   };
   if (collapse) {
     for (auto& group : results::ranked_groups(evaluation, {filter, add, kMaxGroups})) {
@@ -154,8 +179,10 @@ http::ServerResponse get_subscriptions(const PollResult& poll, Query& query) {
     json.member("offset", static_cast<std::int64_t>(offset));
     json.member("limit", static_cast<std::int64_t>(limit));
     const auto sorted = rows.take_sorted();
-    json.objects("subscriptions", std::span(sorted).subspan(std::min(offset, sorted.size())),
-                 [&](const Row& row) { write_row(json, row, evaluation.at_ms); });
+    const auto page = std::span(sorted).subspan(std::min(offset, sorted.size()));
+    const auto owners = find_owners(evaluation, filter, page);
+    json.objects("subscriptions", page,
+                 [&](const Row& row) { write_row(json, row, owners.at(&row), evaluation.at_ms); });
   }));
 }
 

@@ -1,5 +1,6 @@
 // GET /api/v1/topic
 #include <algorithm>
+#include <limits>
 #include <set>
 #include <tuple>
 #include <vector>
@@ -16,10 +17,20 @@
 namespace tidemark::daemon::web {
 namespace {
 
-constexpr std::size_t kMaxCursorsPerTopicResponse = 1000;
-
 using Cursors = std::span<const model::CursorVerdict>;
 using Names = std::set<std::string_view>;
+
+// The parameters that select the listed cursors.
+struct CursorPage {
+  explicit CursorPage(Query& query)
+      : filter{.search = query.search()},
+        limit(query.count("limit", kMaxLimit, kMaxLimit)),
+        offset(query.count("offset", 0, std::numeric_limits<std::int32_t>::max())) {}
+
+  results::Filter filter;
+  std::size_t limit;
+  std::size_t offset;
+};
 
 // Predicts which ledgers of a topic the broker deletes. The constructor's arguments must outlive the predictor.
 class LedgerDeletionPredictor {
@@ -97,16 +108,19 @@ std::int64_t bytes_up_to_position(const model::Ledgers& ledgers, const model::Po
          retention::measure_pinned(model::Ledgers({*own}), position).bytes.value_or(*own->bytes);
 }
 
-void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors cursors, const Names& plannable,
-                   const Names& selected) {
+void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors cursors, const CursorPage& page,
+                   const Names& plannable, const Names& selected) {
   std::vector<const model::CursorVerdict*> listed;
-  for (const auto& cursor : cursors) listed.push_back(&cursor);
+  for (const auto& cursor : cursors) {
+    if (page.filter.matches(cursor)) listed.push_back(&cursor);
+  }
   std::ranges::sort(listed, {}, [](const auto* cursor) {
     return std::tuple(!cursor->mark_delete, cursor->mark_delete, cursor->cursor);
   });
-  listed.resize(std::min(listed.size(), kMaxCursorsPerTopicResponse));
   json.member("total_cursors", static_cast<std::int64_t>(cursors.size()));
-  json.objects("cursors", listed, [&](const model::CursorVerdict* cursor) {
+  json.member("matching_cursors", std::ssize(listed));
+  const auto rest = std::span(listed).subspan(std::min(page.offset, listed.size()));
+  json.objects("cursors", rest.first(std::min(page.limit, rest.size())), [&](const model::CursorVerdict* cursor) {
     const bool placed = view != nullptr && cursor->mark_delete;
     write_identity(json, *cursor);
     json.member("plannable", plannable.contains(cursor->cursor));
@@ -117,6 +131,23 @@ void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors curso
                 placed ? std::optional(bytes_up_to_position(view->ledgers, *cursor->mark_delete)) : std::nullopt);
     json.member("backlog_entries", cursor->backlog_entries.get());
     json.member("pinned_bytes", cursor->pinned_bytes.get());
+  });
+}
+
+// Writes the subscriptions that the shown partition lacks, so that they can be selected too.
+void write_absent_subscriptions(JsonWriter& json, const results::Topic& shown, Cursors subscriptions,
+                                const CursorPage& page, const Names& selected) {
+  std::vector<const results::Subscription*> absent;
+  for (const results::Subscription& one : subscriptions) {
+    if (shown.find(one.cursor) == nullptr && page.filter.matches(one)) absent.push_back(&one);
+  }
+  json.member("total_on_other_partitions", std::ssize(absent));
+  absent.resize(std::min(absent.size(), page.limit));
+  json.objects("on_other_partitions", absent, [&](const results::Subscription* one) {
+    write_identity(json, *one);
+    json.member("plannable", is_plannable(*one));
+    json.member("selected", selected.contains(one->cursor));
+    json.member("partition", one->topic);
   });
 }
 
@@ -169,7 +200,7 @@ void write_bytes_freed_by_selection(JsonWriter& json, const PartitionStorageSize
 }
 
 void write_partition(JsonWriter& json, const PollResult& poll, const PartitionStorageSizes& shown,
-                     const Names& selected) {
+                     const CursorPage& page, const Names& selected) {
   const auto name = shown.name;
   const auto topic = poll.evaluation->find_topic(name);
   const auto& cursors = topic->cursors;
@@ -188,13 +219,16 @@ void write_partition(JsonWriter& json, const PollResult& poll, const PartitionSt
   write_retention(json, view != nullptr ? model::effective_retention(*poll.snapshot, *view).value : std::nullopt);
   Names reclaimable;
   Names plannable;
-  for (const auto& subscription : find_merged_subscriptions(*poll.evaluation, name)) {
+  const std::vector<results::Subscription> subscriptions = find_merged_subscriptions(*poll.evaluation, name);
+  for (const auto& subscription : subscriptions) {
     if (is_reclaimable(subscription)) reclaimable.insert(subscription.cursor);
     if (is_plannable(subscription)) plannable.insert(subscription.cursor);
   }
   if (view != nullptr) write_ledgers(json, *poll.snapshot, *view, reclaimable, selected);
   if (view == nullptr) json.member("ledgers", nullptr);
-  write_cursors(json, view.get(), cursors, plannable, selected);
+  json.member("candidates", std::ssize(plannable));
+  write_cursors(json, view.get(), cursors, page, plannable, selected);
+  write_absent_subscriptions(json, *topic, subscriptions, page, selected);
 }
 
 }  // namespace
@@ -202,6 +236,7 @@ void write_partition(JsonWriter& json, const PollResult& poll, const PartitionSt
 http::ServerResponse get_topic(const PollResult& poll, Query& query) {
   const auto topic = query.topic();
   const Ticks ticks(query);
+  const CursorPage page(query);
   const bool ignores_missing = query.flag("ignore_missing", false);
   if (topic.empty()) query.reject("topic", "is required");
   if (const auto error = query.error()) return error_response(400, *error);
@@ -233,7 +268,7 @@ http::ServerResponse get_topic(const PollResult& poll, Query& query) {
 
   return json_response(formats::json_object([&](JsonWriter& json) {
     json.member("at_ms", poll.evaluation->at_ms);
-    write_partition(json, poll, *shown, selected);
+    write_partition(json, poll, *shown, page, selected);
     const auto listed = std::span(partitions).first(shown->name == parent ? 0 : partitions.size());
     json.objects("partitions", listed, [&](const PartitionStorageSizes& partition) {
       json.member("topic", partition.name);

@@ -11,8 +11,8 @@ struct UiFile {
   std::string_view content;
 };
 
-// Returns the files in daemon/tidemark/web/ui, and Chart.js as "chart.js". They have static lifetime.
-// cmake/embed_ui.cmake generates the definition.
+// Returns the files in daemon/tidemark/web/ui, and the libraries of cmake/ui_libraries.cmake. They have static
+// lifetime. cmake/embed_ui.cmake generates the definition.
 std::span<const UiFile> ui_files();
 
 }  // namespace tidemark::daemon::web

@@ -20,12 +20,12 @@ bool may_match(const Filter& filter, const TopicRow& row) {
   if (filter.states.empty() && !needs_notable && !has_any(filter.partition_states)) return false;
   const auto topic = row.name();
   if (!filter.matches_topic(topic)) return false;
-  if (filter.name.empty() && filter.search.empty()) return true;
+  if (filter.name.empty()) return true;
   Totals totals;
   std::vector<std::string_view> names;
   StorageOwners owners;
   row.read_totals(totals, owners, &names);
-  return std::ranges::any_of(names, [&](auto cursor) { return filter.matches_names(topic, cursor); });
+  return std::ranges::find(names, filter.name) != names.end();
 }
 
 }  // namespace
@@ -121,7 +121,7 @@ void Evaluation::merge_partitions(std::span<const TopicRow> candidates, const Fi
         // With only one partition, merging cannot change the state, so apply the state filter early.
         if (partitions.size() == 1 && !filter.states.empty() && !filter.states.contains(last_known_state(cursor)))
           continue;
-        if (filter.matches_names(cursor.topic, cursor.cursor)) mergers[cursor.cursor].add(cursor);
+        if (filter.name.empty() || cursor.cursor == filter.name) mergers[cursor.cursor].add(cursor);
       }
     }
     subscriptions.clear();

@@ -167,12 +167,14 @@ bool Filter::matches_names(std::string_view topic_name, std::string_view cursor)
 }
 
 bool Filter::matches(const model::CursorVerdict& verdict) const {
+  const bool finds_owner = !search.empty() && verdict.owner && is_unset_or_equal(name, verdict.cursor) &&
+                           contains_ignoring_case(*verdict.owner, search);
   return (!notable || is_notable(verdict)) && (!has_named_cause || names_cursor(verdict.cause)) &&
          (states.empty() || states.contains(last_known_state(verdict))) &&
          (partition_states.empty() || partition_states.intersects(verdict.partitions.states)) &&
          is_unset_or_equal(owner, verdict.owner.value_or("")) &&
          (group.empty() || model::is_group_named(group, verdict.cursor, group_of(verdict))) &&
-         matches_names(verdict.topic, verdict.cursor) && matches_topic(verdict.topic);
+         (finds_owner || matches_names(verdict.topic, verdict.cursor)) && matches_topic(verdict.topic);
 }
 
 }  // namespace tidemark::results

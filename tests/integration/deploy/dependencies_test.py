@@ -115,7 +115,7 @@ def test_chart_js_with_another_checksum_is_rejected(host):
         shutil.which("cmake"),
         "-DCMAKE_IGNORE_PATH=/usr/share/javascript/chart.js",
         "-P",
-        ROOT / "cmake/chart_js.cmake",
+        ROOT / "cmake/ui_libraries.cmake",
         status=1,
     )
     assert "has the checksum" in " ".join(result.stderr.split())

@@ -837,7 +837,7 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
             notification(
                 "TidemarkDiskFullForecast",
                 CLUSTER,
-                "bookies?cluster=prod",
+                "bookies?cluster=prod&rule=disk_full_forecast",
                 summary="A bookie in cluster prod is running out of disk space.",
                 description=f"{DISK_FULL} Bookie bookie-0:8000 fills first. Estimated time left: 2d 0h. "
                 "The fullest disk is at 91%, on bookie fullest.",
@@ -912,7 +912,7 @@ def test_disk_page_keeps_its_text_while_the_daemon_restarts(tmp_path):
             notification(
                 "TidemarkDiskFullSoon",
                 CLUSTER,
-                "bookies?cluster=prod",
+                "bookies?cluster=prod&rule=disk_full_forecast",
                 largest_disk_use=UNKNOWN_USE,
                 summary="A bookie disk in cluster prod will be full in about 2d 6h.",
                 description=f"{DISK_FULL} Bookie bookie-0:8000 fills first. Estimated time left: 2d 6h. The fullest disk is at 88%.",
@@ -998,7 +998,7 @@ def test_alert_for_disk_growth_with_flat_traffic_describes_the_source_of_the_gro
             notification(
                 "TidemarkDiskGrowthFlatTraffic",
                 CLUSTER,
-                "?cluster=prod",
+                "findings?cluster=prod&rule=disk_growth_flat_traffic",
                 summary="Disk usage in cluster prod is growing, even at constant traffic.",
                 description=f"If the growth continues, bookies become read-only. {expected}",
                 largest_disk_use=UNKNOWN_USE,
@@ -1073,7 +1073,7 @@ def test_disk_alert_names_the_largest_uses_of_all_shards(tmp_path, parts, expect
             notification(
                 "TidemarkDiskFullForecast",
                 CLUSTER,
-                "bookies?cluster=prod",
+                "bookies?cluster=prod&rule=disk_full_forecast",
                 summary="A bookie in cluster prod is running out of disk space.",
                 description=f"{DISK_FULL} Bookie bookie-0:8000 fills first. Estimated time left: 6d 0h. The fullest disk is at 88%.",
                 largest_disk_use=f"Most topic data: 500 GB in shop/archive (cause: retention). Largest backlog: pod-* in shop/eu (20.7 GB).{expected}",

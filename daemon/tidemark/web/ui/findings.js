@@ -1,128 +1,45 @@
-// The list of findings with their remedies.
-import {
-  badge,
-  empty,
-  facts,
-  filterChips,
-  filterSelect,
-  heading,
-  link,
-  muted,
-  name,
-  namespaceLink,
-  PAGE_SIZE,
-  pager,
-  pastLastPage,
-  prose,
-  subscriptionLink,
-  topicLink,
-} from "./components.js";
-import { el } from "./dom.js";
+// The Findings page.
+import { el, h } from "./element.js";
+import { chip, filterChips, filterSelect } from "./filters.js";
+import { findingList, groupedFindingList, SEVERITIES } from "./finding_list.js";
 import * as format from "./format.js";
-import { href, hrefWith } from "./route.js";
+import { empty, heading } from "./layout.js";
+import { PAGE_SIZE, paged, pastLastPage } from "./pager.js";
+import { href } from "./route.js";
+import { useScreen } from "./screen.js";
+import { link, muted } from "./text.js";
 
-const SEVERITIES = ["critical", "warning", "info"];
+/** @import { Page } from "./pages.js" */
 
-function subjectOf({ level, subject, namespace, topic, subscription, group, count }) {
-  if (group && count > 1)
-    return [link(href("subscriptions", { namespace, group }), name(group)), muted(" in "), namespaceLink(namespace)];
-  if (topic && subscription) return [subscriptionLink(topic, subscription), muted(" on "), topicLink(topic)];
-  if (topic) return topicLink(topic);
-  if (namespace) return namespaceLink(namespace);
-  const target = { bookie: href("bookies", { bookie: subject }), broker: href("status"), cluster: href("") }[level];
-  return [muted(`${level} `), target ? link(target, name(subject)) : name(subject)];
+/**
+ * @param {boolean} isFiltered
+ * @param {boolean} isComplete
+ */
+function noFindings(isFiltered, isComplete) {
+  const clear = isFiltered && link(href("findings"), "Clear all filters");
+  if (!isComplete)
+    return empty("The findings are unknown", "Tidemark lacks current data, so it can miss a problem. ", clear);
+  if (isFiltered) return empty("No matching findings", "The problem may be resolved. ", clear);
+  return empty("No findings", "No rule reports a problem.");
 }
 
-/** Formats a value by the unit in its name. Millisecond values that are too small to be dates are durations. */
-function factText(key, value) {
-  if (typeof value !== "number") return String(value ?? format.UNKNOWN);
-  if (key.endsWith("_bytes")) return format.bytes(value);
-  if (key.endsWith("_seconds")) return format.duration(value * 1000);
-  if (key.endsWith("_ms")) return value > 1e12 ? format.time(value) : format.duration(value);
-  return Number.isInteger(value) ? String(value) : format.number(value, 2);
-}
-
-function evidenceOf({ evidence }) {
-  const pairs = Object.entries(evidence).map(([key, value]) => [key, factText(key, value)]);
-  return pairs.length > 0 && el("details", el("summary", "Evidence"), facts(...pairs));
-}
-
-/** The summary of a group describes only one cursor on one partition. */
-const totalOf = ({ count, min_pinned_bytes: bytes }) =>
-  count > 1 && bytes > 0 && el("p", `Together, ${format.count(count, "cursor")} pin at least ${format.bytes(bytes)}.`);
-
-/** True for a disk's forecast, and for the cluster's finding that only says the same about all disks. */
-function isAboutFillingDisks({ rule }) {
-  return rule === "disk_full_forecast" || rule === "disk_growth_flat_traffic";
-}
-
-/** Groups the findings that report one problem on several bookies or levels. Each group starts with its most urgent. */
-function groupRepeats(findings) {
-  const groups = new Map();
-  for (const finding of findings) {
-    let key = finding;
-    if (isAboutFillingDisks(finding)) key = "filling disks";
-    else if (finding.level === "bookie") key = `${finding.rule} ${finding.remedy}`;
-    groups.set(key, [...(groups.get(key) ?? []), finding]);
-  }
-  const rank = ({ severity }) => SEVERITIES.indexOf(severity);
-  const fullTime = ({ evidence }) => evidence.full_ms ?? Number.MAX_VALUE;
-  return [...groups.values()].map((group) => group.sort((a, b) => rank(a) - rank(b) || fullTime(a) - fullTime(b)));
-}
-
-/** A run of findings with the same remedy shows it once. */
-const groupList = (groups) =>
-  el(
-    "ul.findings",
-    groups.map(([finding, ...repeats], i) =>
-      el(
-        "li",
-        badge(finding.severity, finding.severity),
-        el(
-          "div",
-          el("p", el("strong", finding.rule), subjectOf(finding)),
-          totalOf(finding),
-          el("p", finding.count > 1 && muted("Largest in this group: "), finding.summary),
-          finding.remedy !== groups[i - 1]?.[0].remedy && el("p.muted", prose(finding.remedy)),
-          evidenceOf(finding),
-          repeats.length > 0 &&
-            el(
-              "details",
-              el("summary", `${format.count(repeats.length, "more finding")} about this problem`),
-              findingList(repeats),
-            ),
-        ),
-        finding.since_ms != null && muted(`since ${format.time(finding.since_ms)}`),
-      ),
+/** @param {{overview: Overview, page: ResponseOf<"findings/search">}} props */
+function Findings({ overview, page }) {
+  const { route, isComplete } = useScreen();
+  const { severity, rule, namespace, topic, subscription } = route.params;
+  const hasOtherFilter = Boolean(rule || namespace || topic || subscription);
+  const severityChips = SEVERITIES.map((value) =>
+    chip(
+      `severity-${value}`,
+      { severity: value },
+      value === severity,
+      value,
+      !hasOtherFilter && muted(format.number(overview.findings_by_severity[value])),
     ),
   );
-
-/** Lists entries of /api/v1/findings/search one by one. */
-export const findingList = (findings) => groupList(findings.map((finding) => [finding]));
-
-export async function findingsPage({ api, params }) {
-  const { severity, rule, namespace, topic, subscription, offset } = params;
-  const [overview, page] = await Promise.all([
-    api.get("overview"),
-    api.get("findings/search", { severity, rule, namespace, topic, subscription, offset, limit: PAGE_SIZE }),
-  ]);
-  const filtered = rule || namespace || topic || subscription;
-  const chip = (value, label) =>
-    el(
-      "a.chip",
-      { id: `severity-${label}`, href: hrefWith({ severity: value }), "aria-current": value === severity && "true" },
-      label,
-      value && !filtered && muted(format.number(overview.findings_by_severity[value])),
-    );
-  const none =
-    filtered || severity
-      ? empty("No matching findings", "The problem may be resolved. ", link(href("findings"), "Clear all filters"))
-      : empty("No findings", "No rule reports a problem.");
+  const list = rule ? findingList(page.findings) : groupedFindingList(page.findings);
   return [
-    heading(
-      "Findings",
-      `${format.number(page.total)} found, the most severe first.`,
-    ),
+    heading("Findings", `${format.number(page.total)} ${isComplete ? "found" : "known"}, the most severe first.`),
     el(
       "div.toolbar",
       { role: "search" },
@@ -130,25 +47,34 @@ export async function findingsPage({ api, params }) {
         "rule",
         "All rules",
         overview.findings_by_rule.map((item) => item.rule),
-        rule,
       ),
       filterSelect(
         "namespace",
         "All namespaces",
         overview.namespaces.map((item) => item.name),
-        namespace,
       ),
       el(
         "div.chips",
         { role: "group", "aria-label": "Severities" },
-        chip(undefined, "All"),
-        SEVERITIES.map((value) => chip(value, value)),
+        chip("severity-All", { severity: null }, !severity, "All"),
+        severityChips,
       ),
-      filterChips(params, ["topic", "subscription"]),
+      filterChips(["topic", "subscription"]),
     ),
     el(
       "section.card",
-      page.findings.length ? [groupList(groupRepeats(page.findings)), pager(page)] : pastLastPage(page) || none,
+      page.findings.length
+        ? paged(page, list)
+        : pastLastPage(page) || noFindings(hasOtherFilter || Boolean(severity), isComplete),
     ),
   ];
+}
+
+/** @type {Page} */
+export async function loadFindings(api, { params: { severity, rule, namespace, topic, subscription, offset } }) {
+  const [overview, page] = await Promise.all([
+    api.get("overview"),
+    api.get("findings/search", { severity, rule, namespace, topic, subscription, offset, limit: PAGE_SIZE }),
+  ]);
+  return h(Findings, { overview, page });
 }

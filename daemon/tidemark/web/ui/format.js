@@ -4,23 +4,24 @@ export const UNKNOWN = "–";
 export const HOUR_MS = 3600e3;
 export const DAY_MS = 24 * HOUR_MS;
 
+/** @type {(format: (value: number, digits: number) => string) => (value?: number | null, digits?: number) => string} */
 const known =
   (format) =>
-  (value, ...rest) =>
-    value == null ? UNKNOWN : format(value, ...rest);
+  (value, digits = 1) =>
+    value == null ? UNKNOWN : format(value, digits);
 
-export const number = known((value, digits = 1) =>
+export const number = known((value, digits) =>
   value.toLocaleString("en-US", { maximumFractionDigits: digits, signDisplay: "negative" }),
 );
 
-export const shortNumber = known((value) =>
-  value.toLocaleString("en-US", { notation: "compact", maximumSignificantDigits: 3 }),
-);
+const compact = new Intl.NumberFormat("en-US", { notation: "compact", maximumSignificantDigits: 3 });
+export const shortNumber = known((value) => compact.format(value));
 
+/** @type {(value: number, noun: string) => string} */
 export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
 
 /** Formats a ratio from 0 to 1. */
-export const percent = known((ratio, digits = 1) => `${Number((ratio * 100).toFixed(digits))}%`);
+export const percent = known((ratio, digits) => `${Number((ratio * 100).toFixed(digits))}%`);
 
 export const bytes = known((value) => {
   const units = ["B", "kB", "MB", "GB", "TB", "PB"];
@@ -29,19 +30,21 @@ export const bytes = known((value) => {
   return `${value.toFixed(step ? 1 : 0)}\u00a0${units[step]}`;
 });
 
+/** @type {[string, number][]} */
+const TIME_UNITS = [
+  ["d", DAY_MS],
+  ["h", HOUR_MS],
+  ["m", 60e3],
+  ["s", 1e3],
+];
+
 /** Formats milliseconds with the two largest units, such as "7d 17h". */
 export const duration = known((ms) => {
-  const units = [
-    ["d", DAY_MS],
-    ["h", HOUR_MS],
-    ["m", 60e3],
-    ["s", 1e3],
-  ];
-  const first = units.findIndex(([, size]) => ms >= size);
+  const first = TIME_UNITS.findIndex(([, size]) => ms >= size);
   if (first < 0) return "0s";
-  const [[unit, size], [nextUnit, nextSize] = []] = units.slice(first);
-  const rest = Math.floor((ms % size) / nextSize);
-  return `${Math.floor(ms / size)}${unit}` + (rest ? `\u00a0${rest}${nextUnit}` : "");
+  const [[unit, size], next] = TIME_UNITS.slice(first);
+  const rest = next ? Math.floor((ms % size) / next[1]) : 0;
+  return `${Math.floor(ms / size)}${unit}` + (rest ? `\u00a0${rest}${next[0]}` : "");
 });
 
 export const day = known((ms) => new Date(ms).toLocaleDateString("en-US", { month: "short", day: "numeric" }));
@@ -53,7 +56,8 @@ export const clock = known((ms) =>
 /** Formats Unix milliseconds in the browser's time zone. */
 export const time = known((ms) => `${day(ms)}, ${clock(ms)}`);
 
-/** Turns an identifier such as "retention_filling" into "Retention filling". */
-export const words = known((name) => name.charAt(0).toUpperCase() + name.slice(1).replaceAll("_", " "));
+/** @type {(name: string) => string} Turns an identifier such as "retention_filling" into "Retention filling". */
+export const words = (name) => name.charAt(0).toUpperCase() + name.slice(1).replaceAll("_", " ");
 
+/** @param {string} topic */
 export const shortTopic = (topic) => topic.replace(/^persistent:\/\//, "");

@@ -1,9 +1,15 @@
 // The dialog with the command that writes a cleanup plan.
-import { command, configHint, notice } from "./components.js";
-import { el, replace } from "./dom.js";
+import { command, configHint } from "./command.js";
+import { el, h } from "./element.js";
+import { notice } from "./layout.js";
+import { queryString } from "./route.js";
+import { useScreen } from "./screen.js";
+import { useLoad } from "./use_load.js";
 
-async function instructions(api, selection) {
-  const plan = await api.get("plan-command", selection);
+/** @import { Params } from "./route.js" */
+
+/** @param {ResponseOf<"plan-command">} plan */
+function instructions(plan) {
   if (!plan.command) return el("p", plan.description);
   return [
     el("p", plan.description, " It skips any that may be in use, and changes nothing in Pulsar."),
@@ -12,27 +18,46 @@ async function instructions(api, selection) {
     el(
       "p",
       "The plan then prints the cleanup command, which asks about each group before it removes any. ",
-      el("strong", "An unsubscribe cannot be undone."),
+      el("strong", "A removal cannot be undone."),
     ),
   ];
 }
 
-async function openPlan(api, selection) {
-  const body = el("div.dialog-body", { "aria-live": "polite" });
-  const dialog = el(
+/** @param {{selection: Params, onClose: () => void}} props */
+function PlanDialog({ selection, onClose }) {
+  const { api, isCurrent } = useScreen();
+  const dialog = React.useRef(/** @type {HTMLDialogElement | null} */ (null));
+  const inputs = { subject: queryString(selection), key: "", version: api, attempt: isCurrent };
+  const { value: plan, error } = useLoad(inputs, () => api.get("plan-command", selection));
+  React.useEffect(() => dialog.current?.showModal(), []);
+  return h(
     "dialog",
-    { "aria-labelledby": "plan-title", onclose: () => dialog.remove() },
+    { ref: dialog, "aria-labelledby": "plan-title", onClose },
     el(
       "header",
       el("h2", { id: "plan-title" }, "Cleanup plan"),
-      el("button", { type: "button", onclick: () => dialog.close() }, "Close"),
+      el("button", { type: "button", onClick: () => dialog.current?.close() }, "Close"),
     ),
-    body,
+    el(
+      "div.dialog-body",
+      { "aria-live": "polite" },
+      error && notice("critical", error.message),
+      !error && !isCurrent && notice("critical", "This selection comes from data that is out of date."),
+      plan ? instructions(plan) : !error && el("p.muted", "Loading…"),
+    ),
   );
-  document.body.appendChild(dialog).showModal();
-  replace(body, await instructions(api, selection).catch((error) => notice("critical", error.message)));
 }
 
-/** A button that shows the `tidemark plan` command. `selection` has the parameters of /api/v1/plan-command. */
-export const planButton = (api, selection = {}) =>
-  el("button.primary", { id: "plan", type: "button", onclick: () => openPlan(api, selection) }, "Cleanup plan…");
+/** @param {{selection: Params}} props */
+function PlanButton({ selection }) {
+  const { route } = useScreen();
+  // The dialog belongs to the URL at which it was opened, so Back closes it.
+  const [openedAt, setOpenedAt] = React.useState(/** @type {object | null} */ (null));
+  return [
+    el("button.primary", { id: "plan", type: "button", onClick: () => setOpenedAt(route) }, "Cleanup plan…"),
+    openedAt === route && h(PlanDialog, { selection, onClose: () => setOpenedAt(null) }),
+  ];
+}
+
+/** @type {(selection?: Params) => Content} `selection` has the parameters of /api/v1/plan-command. */
+export const planButton = (selection = {}) => h(PlanButton, { selection });

@@ -1,99 +1,144 @@
-// Tidemark's own state: how it reaches the cluster, how much it covers, and what failed recently.
-import { badge, card, empty, facts, heading, muted, name, stat, table } from "./components.js";
-import { el } from "./dom.js";
+// The Status page: how Tidemark reaches the cluster, how much it covers, and what failed recently.
+import { badge } from "./badges.js";
+import { el, h } from "./element.js";
+import { findingList } from "./finding_list.js";
 import * as format from "./format.js";
+import { card, empty, facts, heading, stat } from "./layout.js";
+import { useScreen } from "./screen.js";
+import { table } from "./table.js";
+import { name } from "./text.js";
 
+/** @import { Page } from "./pages.js" */
+
+/** @param {Poll["brokers"][number]} broker */
 function brokerBadge({ reachable, partial }) {
   if (!reachable) return badge("critical", "not responding");
-  return partial ? badge("warning", "incomplete") : badge("good", "ok");
+  return partial ? badge("warning", "partly unknown") : badge("good", "ok");
 }
 
+/** @param {Poll["brokers"]} brokers */
 const brokerTable = (brokers) =>
-  table(
-    "Brokers",
-    [
-      { title: "Broker", cell: (broker) => [name(broker.name), broker.problem && el("div.muted", broker.problem)] },
+  table({
+    label: "Brokers",
+    items: brokers,
+    keyOf: (broker) => broker.name,
+    columns: [
+      {
+        title: "Broker",
+        kind: "names",
+        cell: (broker) => [name(broker.name), broker.problem && el("div.muted", broker.problem)],
+      },
       { title: "Status", cell: brokerBadge },
       { title: "Topics", kind: "number", cell: (broker) => format.number(broker.topics) },
     ],
-    brokers,
-  );
+  });
 
+/** @param {Poll["errors"]} errors */
 const errorTable = (errors) =>
-  table(
-    "Recent errors",
-    [
+  table({
+    label: "Recent errors",
+    items: errors,
+    keyOf: (error) => error.message,
+    columns: [
       { title: "Status", cell: ({ active }) => (active ? badge("critical", "active") : badge("neutral", "resolved")) },
-      { title: "Error", cell: ({ message }) => message },
-      { title: "First seen", kind: "number", cell: (error) => format.time(error.first_ms) },
+      { title: "Error", kind: "names", cell: ({ message }) => message },
+      { title: "First seen", kind: "number.wide-only", cell: (error) => format.time(error.first_ms) },
       { title: "Last seen", kind: "number", cell: (error) => format.time(error.last_ms) },
     ],
-    errors,
-  );
+  });
 
-export async function statusPage({ status, cluster }) {
-  const { access, coverage, brokers, errors, not_monitored: notMonitored, ...poll } = cluster.poll;
+/**
+ * @param {Poll} poll
+ * @param {boolean} isCurrent
+ * @param {boolean} isComplete
+ */
+function statCards({ access, coverage, brokers, ...poll }, isCurrent, isComplete) {
   const responding = brokers.filter((broker) => broker.reachable).length;
   const interval = format.duration(poll.interval_seconds * 1000);
+  const seesAll = isComplete && !access.not_visible.length && !poll.not_monitored.length;
+  const visibility = seesAll ? "All data is visible" : "Some data is not visible";
+  const evaluated = `${format.number(coverage.evaluated)} of ${format.count(coverage.listed, "topic")} evaluated`;
+  return el(
+    "div.stats",
+    stat(
+      "Last poll",
+      format.clock(poll.at_ms),
+      `took ${format.number(poll.duration_seconds)}s; runs every ${interval}`,
+      {
+        tone: isCurrent ? "" : "critical",
+      },
+    ),
+    stat("Access mode", format.words(access.mode), isCurrent ? visibility : "No current data"),
+    stat(
+      "Coverage",
+      format.percent(isCurrent && coverage.listed ? coverage.evaluated / coverage.listed : null),
+      isCurrent ? evaluated : "No current data",
+    ),
+    stat(
+      "Brokers responding",
+      brokers.length && (isCurrent || !responding) ? `${responding} of ${brokers.length}` : format.UNKNOWN,
+      `Pulsar version: ${poll.pulsar_version ?? "unknown"}`,
+      { tone: responding < brokers.length ? "critical" : "" },
+    ),
+  );
+}
+
+/**
+ * @param {string} cluster
+ * @param {Poll} poll
+ * @param {boolean} isCurrent
+ */
+function monitoringFacts(cluster, { access, coverage, not_monitored: notMonitored, ...poll }, isCurrent) {
+  /** @param {string[]} texts */
+  const lines = (texts) => texts.map((text) => el("div", text));
+  /** @param {number} count */
+  const ifCurrent = (count) => format.number(isCurrent || count > 0 ? count : null);
+  return facts([
+    ["Cluster", name(cluster)],
+    ["Access", access.description],
+    access.not_visible.length > 0 && ["Not visible", lines(access.not_visible)],
+    ["Scope", notMonitored.length ? lines(notMonitored) : "Whole cluster"],
+    ["Topics not read yet", ifCurrent(poll.pending_topics)],
+    ["Topics in an unknown state", ifCurrent(coverage.unknown - poll.pending_topics)],
+    ["Queued reads", ifCurrent(poll.inspection_queue_length)],
+    ["Topics over the memory limit", ifCurrent(poll.untracked_topics)],
+    ["Subscriptions over the memory limit", ifCurrent(poll.untracked_subscriptions)],
+  ]);
+}
+
+/** @param {{poll: Poll, version: string, findings: Finding[]}} props */
+function Status({ poll, version, findings }) {
+  const { api, isCurrent, isComplete } = useScreen();
+  const noErrors = isCurrent
+    ? empty("No failed requests", "No poll has reported an error since Tidemark started.")
+    : empty("Unknown", "This page has no current data.");
   return [
     heading(
       "Status",
-      `Tidemark ${status.version}`,
+      `Tidemark ${version}`,
       el("a.button", { href: "metrics" }, "Metrics"),
       el("a.button", { href: "api/v1/status" }, "Status as JSON"),
     ),
-    el(
-      "div.stats",
-      stat(
-        "Last poll",
-        format.clock(poll.at_ms),
-        `took ${format.number(poll.duration_seconds)}s; runs every ${interval}`,
-        { tone: poll.stale ? "critical" : "" },
-      ),
-      stat(
-        "Access mode",
-        format.words(access.mode),
-        access.not_visible.length || notMonitored.length ? "Some data is not visible" : "All data is visible",
-      ),
-      stat(
-        "Coverage",
-        format.percent(coverage.listed ? coverage.evaluated / coverage.listed : null),
-        `${format.number(coverage.evaluated)} of ${format.count(coverage.listed, "topic")} evaluated`,
-      ),
-      stat(
-        "Brokers responding",
-        brokers.length ? `${responding} of ${brokers.length}` : format.UNKNOWN,
-        `Pulsar version: ${poll.pulsar_version ?? "unknown"}`,
-        { tone: responding < brokers.length ? "critical" : "" },
-      ),
-    ),
-    card(
-      "Recent errors",
-      null,
-      errors.length ? errorTable(errors) : empty("No errors", "No poll has reported an error since Tidemark started."),
-    ),
+    statCards(poll, isCurrent, isComplete),
+    findings.length > 0 && card("Findings about the admin API", null, findingList(findings)),
+    card("Recent errors", null, poll.errors.length ? errorTable(poll.errors) : noErrors),
     el(
       "div.columns",
-      card(
-        "Monitoring",
-        null,
-        facts(
-          ["Cluster", name(cluster.name)],
-          ["Access", access.description],
-          access.not_visible.length > 0 && ["Not visible", access.not_visible.map((text) => el("div", text))],
-          ["Scope", notMonitored.length ? notMonitored.map((text) => el("div", text)) : "Whole cluster"],
-          ["Topics not read yet", format.number(poll.pending_topics)],
-          ["Topics in an unknown state", format.number(coverage.unknown - poll.pending_topics)],
-          ["Queued reads", format.number(poll.inspection_queue_length)],
-          ["Topics over the memory limit", format.number(poll.untracked_topics)],
-          ["Subscriptions over the memory limit", format.number(poll.untracked_subscriptions)],
-        ),
-      ),
+      card("Monitoring", null, monitoringFacts(api.cluster ?? "", poll, isCurrent)),
       card(
         "Brokers",
         null,
-        brokers.length ? brokerTable(brokers) : empty("No brokers", "Tidemark has not listed the brokers."),
+        poll.brokers.length
+          ? brokerTable(poll.brokers)
+          : empty("The brokers are unknown", "Tidemark has not listed them."),
       ),
     ),
   ];
+}
+
+/** @type {Page} */
+export async function loadStatus(api, _route, poll, version) {
+  // The status must be readable while the rest of the API is overloaded.
+  const found = await api.get("findings/search", { rule: "admin_api_stall" }).catch(() => null);
+  return h(Status, { poll, version, findings: found?.findings ?? [] });
 }

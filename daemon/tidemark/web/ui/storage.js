@@ -1,106 +1,109 @@
-// The cards that account for the used disk space. They show the `storage` object of the API.
-import { card, empty, muted, name, namespaceLink, prose, topicLink } from "./components.js";
-import { el } from "./dom.js";
+// The cards that account for the used disk space.
+import { el } from "./element.js";
 import * as format from "./format.js";
+import { card, empty, meter, meterPart, sentences } from "./layout.js";
+import { muted, name, namespaceLink, topicLink } from "./text.js";
 
-/** Returns the segments of a namespace's, owner's or topic's bar, largest first. */
-const segmentsOf = ({ bars }) =>
-  bars.map(({ label, bytes, needs_attention: needsAttention }, index) => ({
-    label,
-    bytes,
-    tone: needsAttention ? "warning" : ["info", "neutral"][index % 2],
-  }));
+/** @typedef {Overview["storage"]} StorageTotals */
+/** @typedef {StorageTotals["namespaces"][number]} Share */
 
-/** A size and its share of `total`, above a bar with one segment for each of `parts`. A null size is unknown. */
-function sizeRow(title, bytes, total, parts, note) {
-  const segment = (part) =>
-    el(`span.${part.tone}`, {
-      title: `${part.label}: ${format.bytes(part.bytes)}`,
-      style: { width: format.percent(Math.max(part.bytes / total, 0)) },
-    });
-  return el(
-    "li",
-    el("span", title),
-    el("span", el("strong", format.bytes(bytes)), muted(bytes > 0 && total > 0 && format.percent(bytes / total, 0))),
-    el("span.meter", parts.map(segment)),
-    note && el("small", note),
-  );
-}
+const SHARES_SHOWN = 6;
 
-const estimateNote = ({ estimated_bytes: bytes }) => bytes > 0 && `; the cause of ${format.bytes(bytes)} is estimated`;
-
+/** @param {NonNullable<StorageTotals["disks"]>} disks */
 function diskParts({ used_bytes: used, topic_bytes: topics, deleted_bytes: deleted, ...disks }) {
+  /** @type {(label: string, bytes: number | null, note: string) => Content} */
   function row(label, bytes, note) {
     const share = bytes == null || used <= 0 ? null : bytes / used;
-    return el(
-      "li",
-      el("span", label),
-      el("span", el("strong", format.percent(share, 0))),
-      el("span.meter", el("span.neutral", { style: { width: format.percent(Math.max(share ?? 0, 0)) } })),
-      el("small", note),
-    );
+    const text = el("span", el("strong", format.percent(share, 0)));
+    return el("li", el("span", label), text, meter(meterPart(share ?? 0, "neutral")), el("small", note));
   }
   const deletedLabel = disks.deleted_is_estimate ? "Deleted data (estimated)" : "Deleted data";
   const topicsNote = disks.remainder_bytes == null ? "Some topics are not counted" : "Backlogs and acknowledged data";
   const remainderNote =
-    disks.remainder_bytes < 0
+    (disks.remainder_bytes ?? 0) < 0
       ? "Negative, for example while writes are not yet flushed"
       : "Everything else, such as indexes, journals and other files";
   return [
     row("Topic data", topics, topicsNote),
     row(deletedLabel, deleted, deleted == null ? "Unknown, so it is part of the remainder" : "Awaits compaction"),
-    row("Not attributed to a topic", disks.unreferenced_bytes, "Newly deleted, orphaned, offloaded or in unloaded topics"),
+    row("Unreferenced", disks.unreferenced_bytes, "Newly deleted, orphaned, offloaded or in unloaded topics"),
     row("Remainder", disks.remainder_bytes, remainderNote),
   ];
 }
 
-/** Shows each part's share of the used space. Returns null if the disks cannot be compared with the topics. */
+/** @type {(storage: StorageTotals) => Content} Shows nothing if the disks cannot be compared with the topics. */
 export const diskUseCard = ({ disks }) =>
   disks &&
   card(
     "Used disk space",
     `${format.bytes(disks.used_bytes)} of ${format.bytes(disks.capacity_bytes)} on all ledger disks`,
-    el("ul.sizes", diskParts(disks)),
+    el("ul.sizes", ...diskParts(disks)),
   );
 
-/** Lists what the storage figures leave out. Returns false if they are complete. */
-export function notMeasuredCard({ not_seen: notSeen }) {
-  const sentences = notSeen.map((sentence) => el("li", prose(sentence)));
-  return sentences.length > 0 && card("Not measured", null, el("ul.sentences", sentences));
-}
+/** @type {(storage: StorageTotals) => Content} Lists what the storage figures leave out. */
+export const unknownSizesCard = ({ not_seen: notSeen }) =>
+  notSeen.length > 0 && card("Unknown sizes", null, sentences("ul", notSeen));
 
-/** Shows the `usage` of the overview API, which has the same bars as `tidemark scan`. */
+/**
+ * Shows the bars of `tidemark scan`.
+ * @param {Overview["usage"]} usage
+ */
 export function usageCard({ bars, covers_disks: coversDisks }) {
-  function row({ label, description, ratio, needs_attention: needsAttention }) {
-    const bar = el(`span.${needsAttention ? "warning" : "info"}`, { style: { width: format.percent(ratio) } });
-    return el(
+  const rows = bars.map(({ label, description, ratio, needs_attention: needsAttention }) =>
+    el(
       "li",
-      { title: `Space that is ${description}` },
+      { key: label, title: `Space that is ${description}` },
       el("span", label),
       el("strong", format.percent(ratio, 0)),
-      el("span.meter", bar),
-    );
-  }
-  const content = bars.length > 0 ? el("ul.sizes", bars.map(row)) : empty("No topic data measured");
+      meter(meterPart(ratio, needsAttention ? "warning" : "info")),
+    ),
+  );
+  const content = rows.length > 0 ? el("ul.sizes", rows) : empty("No topic data measured");
   return card(coversDisks ? "Used space" : "Known data", null, content);
 }
 
-/** Returns one card each for the largest namespaces, owners and topics. */
-export function shareCards(storage, rows) {
-  function shareCard(title, shares, showName) {
-    const row = (share) => {
-      const causes = segmentsOf(share);
-      const largest = `${causes[0].label}: ${format.percent(causes[0].bytes / share.topic_bytes, 0)}`;
-      return sizeRow(showName(share.name), share.topic_bytes, storage.topic_bytes, causes, [
-        largest,
-        estimateNote(share),
-      ]);
-    };
-    return card(title, null, el("ul.sizes", shares.slice(0, rows).map(row)));
+/**
+ * A size and its share of `total`, above a bar with one part for each cause.
+ * @param {Content} title
+ * @param {Share} share
+ * @param {number} total
+ */
+function shareRow(title, { name: key, topic_bytes: bytes, bars, estimated_bytes: estimated }, total) {
+  const parts = bars.map((bar, i) => {
+    const tone = bar.needs_attention ? "warning" : ["info", "neutral"][i % 2];
+    return meterPart(bar.bytes / total, tone, `${bar.label}: ${format.bytes(bar.bytes)}`);
+  });
+  return el(
+    "li",
+    { key: key ?? "" },
+    el("span", title),
+    el("span.nowrap", el("strong", format.bytes(bytes)), muted(format.percent(bytes / total, 0))),
+    meter(...parts),
+    el(
+      "small",
+      bars.length > 0 && `${bars[0].label}: ${format.percent(bars[0].bytes / bytes, 0)}`,
+      estimated > 0 && `; the cause of ${format.bytes(estimated)} is estimated`,
+    ),
+  );
+}
+
+/**
+ * Returns one card each for the largest namespaces, owners and topics.
+ * @param {StorageTotals} storage
+ */
+export function shareCards({ topic_bytes: total, namespaces, owners, largest_topics: topics }) {
+  if (!total) return false;
+  /** @type {(title: string, shares: Share[], show: (name: string) => Content) => Content} */
+  function shareCard(title, shares, show) {
+    const rows = shares
+      .slice(0, SHARES_SHOWN)
+      .map((share) => shareRow(share.name == null ? muted("Unknown owner") : show(share.name), share, total ?? 0));
+    return card(title, null, el("ul.sizes", rows));
   }
-  return [
-    shareCard("Largest namespaces", storage.namespaces, namespaceLink),
-    shareCard("Largest owners", storage.owners, (owner) => (owner == null ? muted("Unknown owner") : name(owner))),
-    shareCard("Largest topics", storage.largest_topics, topicLink),
-  ];
+  return el(
+    "div.columns.three",
+    shareCard("Largest namespaces", namespaces, namespaceLink),
+    shareCard("Largest owners", owners, name),
+    shareCard("Largest topics", topics, topicLink),
+  );
 }

@@ -1,186 +1,136 @@
-// One subscription: its state, the evidence, the remedy and its history.
-import { timeChart } from "./charts.js";
-import {
-  backlogAge,
-  card,
-  command,
-  empty,
-  heading,
-  inactiveFor,
-  link,
-  name,
-  notice,
-  prose,
-  size,
-  sizeAge,
-  stat,
-  stateBadges,
-  stateTone,
-  table,
-  topicLink,
-  configHint,
-} from "./components.js";
-import { el } from "./dom.js";
-import { findingList } from "./findings.js";
+// The page of one subscription: its state, the evidence, the next steps and its history.
+import { stateBadges, stateTone } from "./badges.js";
+import { command, configHint } from "./command.js";
+import { el, h } from "./element.js";
+import { findingList } from "./finding_list.js";
 import * as format from "./format.js";
+import { historyCards } from "./history_cards.js";
+import { card, empty, heading, notice, sentences, stat } from "./layout.js";
 import { planButton } from "./plan.js";
 import { href } from "./route.js";
+import { useScreen } from "./screen.js";
+import { backlogAge, inactiveFor, size, sizeAge, tieNote } from "./subscription_cells.js";
+import { table } from "./table.js";
+import { groupLink, name, topicLink } from "./text.js";
 
-const sentences = (tag, lines) =>
-  el(
-    `${tag}.sentences`,
-    lines.map((line) => el("li", line)),
-  );
+/** @import { Page } from "./pages.js" */
+/** @typedef {ResponseOf<"subscription">} Details */
 
-/** Plots a "ledger:entry" position as its ledger ID plus a fraction, so that progress within a ledger is visible. */
-function positionChart(history, measuredMs) {
-  const parse = (position) => position.split(":").map(Number);
-  const entries = new Map();
-  for (const position of history.flatMap((sample) => [sample.mark_delete, sample.last_confirmed]).filter(Boolean)) {
-    const [ledger, entry] = parse(position);
-    if (ledger < 0) continue;
-    entries.set(ledger, Math.max(entries.get(ledger) ?? 0, entry + 2));
-  }
-  const points = (field) =>
-    history
-      .filter((sample) => sample[field] && parse(sample[field])[0] >= 0)
-      .map((sample) => {
-        const [ledger, entry] = parse(sample[field]);
-        return [sample.at_ms, ledger + (entry + 1) / entries.get(ledger), sample[field]];
-      });
-  // Chart.js would pad the axis, and so show ledger IDs below 0.
-  const highest = Math.max(0, ...entries.keys());
-  const lowest = Math.min(highest, ...entries.keys());
-  return timeChart(
-    "The mark-delete position and the end of the topic over time",
-    [
-      { label: "Mark-delete position", tone: "warning", points: points("mark_delete") },
-      // Later samples repeat the last inspection, and would suggest that publishing has stopped.
-      { label: "End of the topic", tone: "info", points: points("last_confirmed").filter(([at]) => at <= measuredMs) },
-    ],
-    { y: { format: String, precision: 0, beginAtZero: false, min: lowest, suggestedMax: highest + 1 } },
-  );
+/** @param {Subscription} row */
+function ownerStat({ owner, last_consumer: lastConsumer }) {
+  if (owner)
+    return stat("Owner", name(owner), "Show their subscriptions", { target: href("subscriptions", { owner }) });
+  return stat("Owner", "Unknown", lastConsumer ? "See the last consumer under Evidence" : "No owner is configured");
 }
 
-function backlogChart(history) {
-  const points = (field) =>
-    history.filter((sample) => sample[field] != null).map((sample) => [sample.at_ms, sample[field]]);
-  return timeChart(
-    "The backlog and the number of consumers over time",
-    [
-      { label: "Backlog entries", tone: "warning", points: points("backlog_entries"), fill: "origin" },
-      { label: "Consumers (right axis)", tone: "retained", points: points("consumers"), axis: "right" },
-    ],
-    {
-      y: { format: format.shortNumber, precision: 0 },
-      right: { format: format.number, precision: 0, suggestedMax: 4 },
-    },
-  );
-}
-
-function historyCards(history, measuredMs, partition) {
-  if (history.length < 2) {
-    return card(
-      "History",
-      null,
-      empty("No history yet", "Tidemark records up to 1,000 cursors while it runs, and prefers those with a finding."),
-    );
-  }
+/**
+ * @param {Subscription} row
+ * @param {string} ledgers The link to the topic's page.
+ */
+function statCards(row, ledgers) {
+  const measured = sizeAge(row) ? `, ${sizeAge(row)}` : "";
+  const kept = row.consumers ? "It is in use" : "It is not in the default plan";
+  const backlog = `Backlog: ${format.number(row.backlog_entries)}`;
   return el(
-    "div.columns",
-    card("Position", ["Ledger ID", partition], positionChart(history, measuredMs)),
-    card("Backlog", partition, backlogChart(history)),
+    "div.stats",
+    ownerStat(row),
+    stat(`Pinned${measured}`, size(row, row.pinned_bytes), [
+      backlog,
+      row.backlog_age_seconds ? `; backlog age ${backlogAge(row)}` : "",
+    ]),
+    stat(
+      `Reclaimable${measured}`,
+      size(row, row.frees_bytes),
+      row.plannable ? tieNote(row) || "Show which ledgers" : kept,
+      {
+        target: row.plannable ? ledgers : undefined,
+      },
+    ),
+    stat("Inactive for", inactiveFor(row), `Consumers: ${format.number(row.consumers)}`),
   );
 }
 
-export async function subscriptionPage({ api, params }) {
-  const key = { topic: params.topic, subscription: params.subscription };
-  const [details, { findings }] = await Promise.all([
-    api.get("subscription", key),
-    api.get("findings/search", { ...key, cursor_states: false }),
-  ]);
+/**
+ * @param {Details["explanation"]} explanation
+ * @param {boolean} isKnown
+ */
+function nextStepsCard({ remedy, commands }, isKnown) {
+  const none = isKnown ? empty("No action is needed") : empty("Unknown", "Tidemark lacks current data about it.");
+  return card(
+    "Next steps",
+    null,
+    remedy.length ? sentences("ol", remedy) : none,
+    commands.map(command),
+    configHint(commands),
+  );
+}
+
+/** @param {Details["partitions"]} partitions */
+const partitionTable = (partitions) =>
+  table({
+    label: "Partitions",
+    items: partitions,
+    keyOf: ({ topic }) => topic,
+    columns: [
+      { title: "Partition", kind: "names", cell: ({ topic }) => topicLink(topic) },
+      { title: "State", kind: "nowrap", cell: ({ state }) => state },
+      { title: "Position", kind: "number.wide-only", cell: (partition) => partition.mark_delete ?? format.UNKNOWN },
+      { title: "Backlog", kind: "number", cell: (partition) => format.number(partition.backlog_entries) },
+      { title: "Pinned", kind: "number", cell: (partition) => format.bytes(partition.pinned_bytes) },
+    ],
+  });
+
+/** @param {{details: Details, findings: Finding[]}} props */
+function SubscriptionPage({ details, findings }) {
+  const { route, isCurrent } = useScreen();
   const { subscription: row, explanation, partitions } = details;
-  const partitioned = details.partition !== row.topic;
+  const isPartitioned = details.partition !== row.topic;
   // If the address names one partition, the explanation covers only that partition.
-  const partition = params.topic !== row.topic && format.shortTopic(details.partition);
-  const plannable = row.plannable;
-  const ledgers = href("topic", { topic: details.partition, remove: plannable ? row.subscription : null });
+  const partition = route.params.topic !== row.topic && format.shortTopic(details.partition);
+  const ledgers = href("topic", { topic: details.partition, remove: row.plannable ? row.subscription : null });
   return [
     heading(
       [name(row.subscription), stateBadges(row)],
       [
         `${format.words(row.kind)}${row.kind === "subscription" ? "" : " cursor"} on `,
         topicLink(row.topic),
-        row.group &&
-          row.group !== row.subscription && [
-            ", in the name group ",
-            link(href("subscriptions", { namespace: row.namespace, group: row.group }), name(row.group)),
-          ],
+        row.group && row.group !== row.subscription && [", in the group ", groupLink(row.namespace, row.group)],
         ".",
       ],
       el("a.button", { href: ledgers }, "Show ledgers"),
-      plannable && planButton(api, { topic: row.topic, remove: row.subscription }),
+      row.plannable && planButton({ topic: row.topic, remove: row.subscription }),
     ),
-    notice(stateTone(row), (partition ? `On ${partition}: ` : "") + explanation.summary),
-    el(
-      "div.stats",
-      stat(
-        "Owner",
-        row.owner ? name(row.owner) : "Unknown",
-        row.owner ? "Show their subscriptions" : row.last_consumer ? "See the last consumer under Evidence" : "No owner is configured",
-        { target: row.owner && href("subscriptions", { owner: row.owner }) },
+    notice(
+      stateTone(row),
+      el(
+        "span",
+        !isCurrent && `The poll at ${format.time(details.at_ms)} reported: `,
+        partition && `On ${partition}: `,
+        explanation.summary,
       ),
-      stat(
-        sizeAge(row) ? `Pinned, ${sizeAge(row)}` : "Pinned",
-        size(row, row.pinned_bytes),
-        `Backlog entries: ${format.number(row.backlog_entries)}` +
-          (row.backlog_age_seconds ? `, age ${backlogAge(row)}` : ""),
-      ),
-      stat(
-        sizeAge(row) ? `Reclaimable, ${sizeAge(row)}` : "Reclaimable",
-        size(row, row.reclaimable_bytes),
-        plannable ? "Show which ledgers" : row.consumers > 0 ? "It is in use" : "The default plan keeps it",
-        { target: plannable && ledgers },
-      ),
-      stat("Inactive for", inactiveFor(row), `Consumers: ${format.number(row.consumers)}`),
     ),
+    statCards(row, ledgers),
     el(
       "div.columns",
-      card(
-        "Evidence",
-        partition && name(partition),
-        sentences("ul", explanation.evidence),
-      ),
-      card(
-        "What to do",
-        null,
-        explanation.remedy.length ? sentences("ol", explanation.remedy.map(prose)) : empty("No action is needed"),
-        explanation.commands.map(command),
-        configHint(explanation.commands),
-      ),
+      card("Evidence", partition && name(partition), sentences("ul", explanation.evidence)),
+      nextStepsCard(explanation, isCurrent && !row.stale),
     ),
+    // The explanation already includes the findings of its own partition.
+    isPartitioned && findings.length > 0 && card("Other findings on all partitions", null, findingList(findings)),
     historyCards(
       details.history,
       details.at_ms - (row.size_age_seconds ?? 0) * 1000,
-      partitioned && el("span", details.partition.slice(row.topic.length + 1)),
+      isPartitioned && el("span", details.partition.slice(row.topic.length + 1)),
     ),
-    // The explanation already includes the findings of its own partition.
-    partitioned && findings.length > 0 && card("Other findings on all partitions", null, findingList(findings)),
-    partitions.length > 1 &&
-      card(
-        "Partitions",
-        null,
-        table(
-          "Partitions",
-          [
-            { title: "Partition", cell: ({ topic }) => topicLink(topic) },
-            { title: "State", cell: ({ state }) => state },
-            { title: "Position", kind: "number", cell: (partition) => partition.mark_delete ?? format.UNKNOWN },
-            { title: "Backlog", kind: "number", cell: (partition) => format.number(partition.backlog_entries) },
-            { title: "Pinned", kind: "number", cell: (partition) => format.bytes(partition.pinned_bytes) },
-          ],
-          partitions,
-        ),
-      ),
+    partitions.length > 1 && card("Partitions", null, partitionTable(partitions)),
   ];
+}
+
+/** @type {Page} */
+export async function loadSubscription(api, { params: { topic, subscription } }) {
+  const [details, { findings }] = await Promise.all([
+    api.get("subscription", { topic, subscription }),
+    api.get("findings/search", { topic, subscription, cursor_states: false }),
+  ]);
+  return h(SubscriptionPage, { details, findings });
 }

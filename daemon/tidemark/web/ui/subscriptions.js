@@ -1,35 +1,25 @@
-// The subscription list. The server filters, sorts and paginates it.
-import {
-  backlogAge,
-  empty,
-  filterChips,
-  filterSelect,
-  heading,
-  inactiveFor,
-  link,
-  muted,
-  name,
-  namespaceLink,
-  ownerLink,
-  PAGE_SIZE,
-  pager,
-  pastLastPage,
-  phoneDetails,
-  pinned,
-  reclaimable,
-  stateBadges,
-  subscriptionLink,
-  table,
-  topicLink,
-} from "./components.js";
-import { el } from "./dom.js";
+// The Subscriptions page. The daemon filters, sorts and paginates the list.
+import { el, h } from "./element.js";
+import { chip, filterChips, filterSelect } from "./filters.js";
+import { findingList } from "./finding_list.js";
 import * as format from "./format.js";
+import { card, empty, heading } from "./layout.js";
+import { PAGE_SIZE, paged, pastLastPage } from "./pager.js";
 import { planButton } from "./plan.js";
-import { currentRoute, href, hrefWith } from "./route.js";
+import { href } from "./route.js";
+import { useScreen } from "./screen.js";
+import { SearchBox } from "./search_box.js";
+import { isGroup, rowKey } from "./subscription_cells.js";
+import { subscriptionTable } from "./subscription_table.js";
+import { link, muted } from "./text.js";
+
+/** @import { Page } from "./pages.js" */
+/** @import { Route } from "./route.js" */
 
 const MAX_ROWS = 10000; // the API's limit for offset
-const DEFAULT_SORT = "reclaimable"; // the order of `tidemark scan`
-const SEARCH_DELAY_MS = 250;
+const GROUP_FINDINGS = 5;
+
+/** @type {Subscription["state"][]} */
 const STATES = [
   "abandoned",
   "suspect",
@@ -45,178 +35,115 @@ const STATES = [
   "ok",
 ];
 
-const expanded = new Set(); // the name groups whose members are shown until the filter changes; see keyOf()
-let shownFilter = null;
-
-let pendingSearch = null; // typed text that is not in the URL yet
-let searchTimer;
-
-const isGroup = (row) => row.members > 1;
-const keyOf = (group) => encodeURIComponent(`${group.namespace}\n${group.group}`);
-
-function searchBox() {
-  function oninput({ target }) {
-    pendingSearch = target.value;
-    clearTimeout(searchTimer);
-    searchTimer = setTimeout(() => {
-      if (currentRoute().page === "subscriptions") location.replace(hrefWith({ search: pendingSearch }));
-      pendingSearch = null;
-    }, SEARCH_DELAY_MS);
-  }
-  return el("input", {
-    id: "search",
-    type: "search",
-    value: pendingSearch ?? currentRoute().params.search,
-    oninput,
-    autocomplete: "off",
-    spellcheck: "false",
-    placeholder: "Search topics and subscriptions (press /)",
-    "aria-label": "Search topics and subscriptions",
-  });
+/** @param {Route} route */
+function filterOf({ params: { search, state, namespace, owner, topic, group } }) {
+  return { search: search?.trim(), state, namespace, owner, topic, group };
 }
 
-/** One link per state that toggles it in the filter. The counts are for the whole cluster, so other filters hide them. */
-function stateChips({ subscriptions: counts, findings_by_rule: rules }, filter) {
-  const occurs = (state) => counts[state] || rules.some(({ rule }) => rule === state); // Internal cursors are not in `counts`.
-  const active = filter.state?.split(",") ?? [];
-  const showCounts = Object.entries(filter).every(([key, value]) => key === "state" || !value);
-  const chip = (label, states, current, count) =>
-    el(
-      "a.chip",
-      { id: `state-${label}`, href: hrefWith({ state: states.join(",") }), "aria-current": current && "true" },
-      label,
-      showCounts && count > 0 && muted(format.number(count)),
-    );
+/**
+ * One link per state that toggles it in the filter. The counts are for the whole cluster, so other filters hide them.
+ * @param {Overview} overview
+ * @param {ReturnType<filterOf>} filter
+ */
+function stateChips({ subscriptions: counts, findings_by_rule: rules }, { state: states, ...others }) {
+  const active = states?.split(",") ?? [];
+  const showsCounts = !Object.values(others).some(Boolean);
+  // Internal cursors are not in `counts`.
+  const offered = STATES.filter(
+    (state) => counts[state] || rules.some(({ rule }) => rule === state) || active.includes(state),
+  );
+  const chips = offered.map((state) => {
+    const toggled = active.includes(state) ? active.filter((other) => other !== state) : [...active, state];
+    const count = showsCounts && counts[state] > 0 && muted(format.number(counts[state]));
+    return chip(`state-${state}`, { state: toggled.join(",") }, active.includes(state), state, count);
+  });
   return el(
     "div.chips",
     { role: "group", "aria-label": "States" },
-    chip("All", [], !active.length),
-    STATES.filter((state) => occurs(state) || active.includes(state)).map((state) =>
-      chip(
-        state,
-        active.includes(state) ? active.filter((other) => other !== state) : [...active, state],
-        active.includes(state),
-        counts[state],
-      ),
-    ),
+    chip("state-All", { state: null }, !active.length, "All"),
+    chips,
   );
 }
 
-function sortable(params, key, title, kind, cell) {
-  const initial = key === "topic" || key === "subscription" ? "asc" : "desc";
-  const order = (params.sort ?? DEFAULT_SORT) === key && (params.order ?? initial);
-  const target = hrefWith({ sort: key, order: order === initial ? { asc: "desc", desc: "asc" }[order] : null });
-  return { title: el("a", { id: `sort-${key}`, href: target }, title), kind, cell, sorted: order && `${order}ending` };
+/** @param {boolean} isComplete */
+function noMatches(isComplete) {
+  const clear = link(href("subscriptions"), "Clear all filters");
+  if (isComplete) return empty("No matching subscriptions", clear);
+  return empty("No known subscription matches", "Tidemark lacks current data, so it can miss one. ", clear);
 }
 
-function nameCell(row, rerender) {
-  if (!isGroup(row))
-    return [subscriptionLink(row.topic, row.subscription), row.kind !== "subscription" && muted(` ${row.kind}`)];
-  const key = keyOf(row);
-  function onclick() {
-    if (!expanded.delete(key)) expanded.add(key);
-    rerender();
-  }
-  return el(
-    "button.expander",
-    { id: `expand-${key}`, type: "button", "aria-expanded": String(expanded.has(key)), onclick },
-    name(row.group),
-    muted(`×${format.number(row.members)}`),
-  );
-}
-
-/** Returns the rows of a page, with the members of each expanded group after the group. */
-async function withMembers(api, query, rows) {
-  return (
-    await Promise.all(
-      rows.map(async (row) => {
-        if (!isGroup(row) || !expanded.has(keyOf(row))) return row;
-        const members = await api.get("subscriptions", { ...query, namespace: row.namespace, group: row.group });
-        return [row, ...members.subscriptions.map((member) => ({ ...member, isMember: true }))];
-      }),
-    )
-  ).flat();
-}
-
-export async function subscriptionsPage({ api, params, rerender }) {
-  const { search, state, namespace, owner, topic, group, sort = DEFAULT_SORT, order, offset } = params;
-  const filter = { search, state, namespace, owner, topic, group };
-  if (shownFilter !== JSON.stringify([api.cluster, filter])) {
-    shownFilter = JSON.stringify([api.cluster, filter]);
-    expanded.clear();
-  }
-  const query = { ...filter, sort, order, limit: PAGE_SIZE };
-  const [overview, page] = await Promise.all([
-    api.get("overview"),
-    api.get("subscriptions", { ...query, offset, collapse: !group }),
-  ]);
-  const rows = await withMembers(api, query, page.subscriptions);
-
-  const topicCell = (row) =>
-    isGroup(row)
-      ? [
-          namespaceLink(row.namespace),
-          row.members > PAGE_SIZE &&
-            expanded.has(keyOf(row)) && [
-              " · ",
-              link(hrefWith({ namespace: row.namespace, group: row.group }), `Show all ${format.number(row.members)}`),
-            ],
-        ]
-      : [
-          topicLink(row.topic),
-          row.partitions > 1 && muted(` ${format.count(row.partitions, "partition").replace(" ", "\u00a0")}`),
-        ];
-  const list = el(
-    "section.card",
-    !rows.length
-      ? pastLastPage(page) || empty("No matching subscriptions", link(href("subscriptions"), "Clear all filters"))
-      : [
-          table(
-            "Subscriptions",
-            [
-              sortable(params, "subscription", "Subscription", "subscription", (row) => [
-                nameCell(row, rerender),
-                phoneDetails(row, topicCell(row)),
-              ]),
-              sortable(params, "topic", "Topic", "quiet.wide-only", topicCell),
-              sortable(params, "state", "State", "wide-only", stateBadges),
-              { title: "Owner", kind: "quiet.wide-only", cell: (row) => ownerLink(row.owner) },
-              sortable(params, "age", "Inactive for", "number.wide-only", inactiveFor),
-              sortable(params, "backlog", "Backlog", "number.wide-only", (row) =>
-                format.shortNumber(row.backlog_entries),
-              ),
-              sortable(params, "backlog_age", "Backlog age", "number.wide-only", backlogAge),
-              {
-                title: "Growth per day",
-                kind: "number.wide-only",
-                cell: (row) => format.bytes(row.growth_bytes_per_day),
-              },
-              sortable(params, "pinned", "Pinned", "number", pinned),
-              sortable(params, "reclaimable", "Reclaimable", "number", reclaimable),
-            ],
-            rows,
-            (row) => (row.isMember ? "member" : ""),
-          ),
-          pager(page, MAX_ROWS),
-        ],
-  );
-
-  const names = (items) => items.map((item) => item.name);
+/**
+ * @param {object} props
+ * @param {Overview} props.overview
+ * @param {ResponseOf<"subscriptions">} props.page
+ * @param {Map<string, Subscription[]>} props.members The members of the open groups, by rowKey().
+ * @param {Finding[]} props.findings
+ */
+function Subscriptions({ overview, page, members, findings }) {
+  const { route, isComplete } = useScreen();
+  const filter = filterOf(route);
+  const order = route.params.sort ? "" : " The largest come first, as in a scan.";
   return [
     heading(
       "Subscriptions",
-      `${format.number(page.total_subscriptions)} found, not counting internal cursors. Subscriptions of one topic can pin the same bytes.`,
-      planButton(api, filter),
+      `${format.number(page.total_subscriptions)} ${isComplete ? "found" : "known"}, not counting internal cursors.${order} Subscriptions of one topic can pin the same bytes.`,
+      planButton(filter),
     ),
     el(
       "div.toolbar",
       { role: "search" },
-      searchBox(),
-      filterSelect("namespace", "All namespaces", names(overview.namespaces), namespace),
-      filterSelect("owner", "All owners", names(overview.owners), owner),
+      h(SearchBox, { label: "Search names, topics and owners" }),
+      filterSelect(
+        "namespace",
+        "All namespaces",
+        overview.namespaces.map((item) => item.name),
+      ),
+      filterSelect(
+        "owner",
+        "All owners",
+        overview.owners.map((item) => item.name),
+      ),
       stateChips(overview, filter),
-      filterChips(params, ["topic", "group"]),
+      filterChips(["topic", "group"]),
     ),
-    list,
+    findings.length > 0 && card("Findings of this group", null, findingList(findings)),
+    el(
+      "section.card",
+      page.subscriptions.length
+        ? paged(page, subscriptionTable(page.subscriptions, members), MAX_ROWS)
+        : pastLastPage(page) || noMatches(isComplete),
+    ),
   ];
+}
+
+/** @type {Page} */
+export async function loadSubscriptions(api, route) {
+  const filter = filterOf(route);
+  const { namespace, topic, group } = filter;
+  const { sort, order, offset } = route.params;
+  // The API's `reclaimable` is the scan's ranking, which also counts what a row frees together with others.
+  const query = {
+    ...filter,
+    sort: sort === "reclaimable" ? "frees" : (sort ?? "reclaimable"),
+    order,
+    limit: PAGE_SIZE,
+  };
+  const [overview, page, found] = await Promise.all([
+    api.get("overview"),
+    api.get("subscriptions", { ...query, offset, collapse: !group }),
+    group ? api.get("findings/search", { namespace, topic, group, limit: GROUP_FINDINGS }) : null,
+  ]);
+  const members = new Map();
+  const open = page.subscriptions.filter((row) => isGroup(row) && route.all("open").includes(rowKey(row)));
+  await Promise.all(
+    open.map(async (row) => {
+      const { subscriptions } = await api.get("subscriptions", {
+        ...query,
+        namespace: row.namespace,
+        group: row.group,
+      });
+      members.set(rowKey(row), subscriptions);
+    }),
+  );
+  return h(Subscriptions, { overview, page, members, findings: found?.findings ?? [] });
 }

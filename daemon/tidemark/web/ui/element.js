@@ -1,0 +1,38 @@
+// Creates React elements without JSX, so that the UI needs no compiler. Strings are never parsed as HTML.
+
+/** @typedef {React.AllHTMLAttributes<any> & React.ClassAttributes<any>} Attributes */
+
+/** Creates the element of a component. */
+export const h = React.createElement;
+
+/**
+ * Creates an HTML element.
+ * @param {string} selector A tag name with optional classes, such as "td.number".
+ * @param {...(Attributes | Content)} children The first may be an object with attributes.
+ * @returns {React.ReactElement}
+ */
+export function el(selector, ...children) {
+  const [tag, ...classes] = selector.split(".");
+  const hasAttributes = children[0]?.constructor === Object && !React.isValidElement(children[0]);
+  const attributes = /** @type {Attributes} */ (hasAttributes ? children.shift() : {});
+  const className = classes.filter(Boolean).join(" ") || undefined;
+  return h(tag, { className, ...attributes }, .../** @type {Content[]} */ (children));
+}
+
+/**
+ * Pairs each item with a key that is unique in the list. React keeps an item's elements as long as its key stays.
+ * @template T
+ * @param {T[]} items
+ * @param {(item: T) => string} keyOf
+ * @returns {[string, T][]}
+ */
+export function withKeys(items, keyOf) {
+  /** @type {Map<string, number>} */
+  const counts = new Map();
+  return items.map((item) => {
+    const key = keyOf(item);
+    const count = (counts.get(key) ?? 0) + 1;
+    counts.set(key, count);
+    return [count > 1 ? `${key} #${count}` : key, item];
+  });
+}

@@ -1,0 +1,167 @@
+"""The link of every alert opens its finding and its next step."""
+
+import re
+import urllib.parse
+import urllib.request
+
+import pytest
+import yaml
+
+from support.fake_bookie import Bookie
+from support.fake_broker import Subscription, Topic
+from support.program import ROOT, parse_metrics
+from support.waiting import TIMEOUT, wait_until
+from ui.browser import LEAK, api
+from ui.clusters import bookie_settings
+from ui.proxy import Proxy
+
+GROUPS = yaml.safe_load((ROOT / "deploy/prometheus/tidemark.rules.yml").read_text())["groups"]
+ALERTS = {
+    rule["alert"]: {**rule, "group": group["name"]} for group in GROUPS for rule in group["rules"] if "alert" in rule
+}
+FINDING_ALERTS = [name for name, alert in ALERTS.items() if alert["group"] == "tidemark-findings"]
+HEALTH_ALERTS = [
+    name for name, alert in ALERTS.items() if name not in FINDING_ALERTS and "ui_url" in alert["annotations"]
+]
+
+
+def rules_of(name):
+    """Returns the rules whose findings fire the alert."""
+    if name == "TidemarkSubscriptionAbandoned":  # It counts subscriptions instead of findings.
+        return ["abandoned", "suspect"]
+    return "|".join(re.findall(r'rule=~?"(.*?)"', ALERTS[name]["expr"])).split("|")
+
+
+def link_of(name, url, labels):
+    """Fills the alert's link as Prometheus does, with those of a finding's labels that the alert keeps."""
+    if grouping := re.match(r"group (by|without) \((.*?)\)", ALERTS[name]["expr"]):
+        labels = {
+            key: value for key, value in labels.items() if (key in grouping[2].split(", ")) == (grouping[1] == "by")
+        }
+    link = re.sub(
+        r"{{ urlquery \$labels\.(\w+) }}",
+        lambda match: urllib.parse.quote_plus(labels.get(match[1], "")),
+        ALERTS[name]["annotations"]["ui_url"],
+    )
+    return link.replace("https://tidemark.example.com/", url)
+
+
+def finding_labels(url, rules):
+    with urllib.request.urlopen(url + "metrics", timeout=TIMEOUT) as response:
+        samples = parse_metrics(response.read().decode())
+    return [labels for name, labels, _ in samples if name == "tidemark_finding" and labels["rule"] in rules]
+
+
+def without_numbers(text):
+    """Sizes and ages change between polls."""
+    return re.sub(r"\d[\d.,]*( ?[kMG]?B|[dhms%])?\s*", "", " ".join(text.split()))
+
+
+def assert_link_opens(browser, name, url, labels):
+    """Follows the alert's link for a real finding of the daemon at `url`."""
+    place = {key: labels[key] for key in ("topic", "subscription") if key in labels}
+    found = api(url, "findings/search", rule=labels["rule"], namespace=labels.get("pulsar_namespace", ""), **place)
+    finding = next(one for one in found["findings"] if one["subject"] == labels.get("bookie", one["subject"]))
+    link = link_of(name, url, labels)
+    browser.open(link)
+    expected = [finding["summary"], finding["remedy"]]
+    if "#/subscription?" in link and finding["rule"] in browser.texts("h1 .badge"):
+        # This page explains the subscription's state at more length than the finding does.
+        explanation = api(url, "subscription", **place)["explanation"]
+        expected = [explanation["summary"], explanation["remedy"][0]]
+    if "#/subscriptions?" in link:  # The largest member stands for its group.
+        group = api(
+            url, "findings/search", rule=labels["rule"], namespace=labels["pulsar_namespace"], group=labels["group"]
+        )
+        expected = [labels["group"], group["findings"][0]["summary"], group["findings"][0]["remedy"]]
+    shown = without_numbers(browser.texts("#page")[0])
+    for text in expected:
+        assert text and without_numbers(text) in shown, link
+
+
+def staged_finding(name, demo):
+    """Returns the labels and the API's entry for a finding about the kind of object that the alert's summary names."""
+    summary = ALERTS[name]["annotations"]["summary"]
+    rule = rules_of(name)[0]
+    labels = {"pulsar_cluster": api(demo, "status")["clusters"][0]["name"], "rule": rule}
+    finding = {"level": "cluster", "subject": labels["pulsar_cluster"], "namespace": None, "topic": None}
+    if "$labels.bookie" in summary:
+        emptiest = min(api(demo, "bookies")["bookies"], key=lambda bookie: bookie["disks"][0]["usage_ratio"])
+        labels["bookie"] = emptiest["name"]
+        finding.update(level="bookie", subject=emptiest["name"])
+    elif "$labels.topic" in summary:
+        labels.update(topic=LEAK["topic"], pulsar_namespace="shop/clicks")
+        finding.update(level="topic", subject=LEAK["topic"], topic=LEAK["topic"], namespace="shop/clicks")
+    finding.update(rule=rule, severity="warning", summary="The staged problem.", remedy="The staged next step.")
+    finding.update(subscription=None, since_ms=None, evidence={}, count=1, min_pinned_bytes=0, group="")
+    return labels, finding
+
+
+@pytest.mark.parametrize("name", FINDING_ALERTS)
+def test_link_opens_the_finding_and_its_next_step(browser, demo, name):
+    """If the demo has none of the alert's findings, a proxy adds one to the searches that it matches."""
+    real = {labels["rule"]: labels for labels in finding_labels(demo, rules_of(name))}
+    for labels in real.values():
+        assert_link_opens(browser, name, demo, labels)
+    if real:
+        return
+    labels, finding = staged_finding(name, demo)
+
+    def add_finding(path, parameters, document):
+        if path == "api/v1/findings/search" and all(
+            finding.get(key, value) == value for key, value in parameters.items()
+        ):
+            document["findings"].append(finding)
+            document["total"] += 1
+
+    with Proxy(demo) as proxy:
+        proxy.edit = add_finding
+        browser.open(link_of(name, proxy.url, labels))
+        browser.wait_text(".findings li", "The staged problem. The staged next step.")
+        browser.driver.get("about:blank")
+
+
+@pytest.mark.parametrize("name", HEALTH_ALERTS)
+def test_link_of_an_alert_about_tidemark_opens_the_status(browser, demo, name):
+    cluster = api(demo, "status")["clusters"][0]["name"]
+    browser.open(link_of(name, demo, {"pulsar_cluster": cluster}))
+    assert browser.texts("h1") == ["Status"]
+    browser.wait_text(".facts", f"Cluster {cluster}")
+
+
+def wait_for_finding(daemon, rule, severity):
+    url = f"http://{daemon.address}/"
+    labels = wait_until(
+        lambda: next((one for one in finding_labels(url, [rule]) if one["severity"] == severity), None),
+        f"{rule} is {severity}",
+    )
+    return url, labels
+
+
+def test_admin_api_stall_opens_its_finding(browser, broker, show):
+    broker.topics = [Topic(f"t{i}", Subscription("live", consumers=1)) for i in range(4)]
+    daemon = show(broker.url, poll__request_timeout="500ms")
+    daemon.wait_polls(2)
+    broker.override(".*/internal(Stats|-info)", hang=True)
+    url, labels = wait_for_finding(daemon, "admin_api_stall", "warning")
+    assert_link_opens(browser, "TidemarkAdminApiStall", url, labels)
+    browser.click("nav a", "Status")
+    browser.wait_text(".card:has(h2) .findings", "admin_api_stall")
+
+
+def test_no_spare_bookie_opens_its_finding(browser, broker, show):
+    broker.configuration["managedLedgerDefaultEnsembleSize"] = "2"
+    with Bookie(30) as first, Bookie(30) as second, Bookie(30) as drained:
+        drained.read_only = True
+        daemon = show(broker.url, url_settings=bookie_settings(first, second, drained))
+        assert_link_opens(browser, "TidemarkBookieLost", *wait_for_finding(daemon, "writable_bookies_low", "warning"))
+
+
+@pytest.mark.parametrize("name", ["TidemarkDiskFullSoon", "TidemarkDiskFullForecast"])
+def test_filling_disk_opens_its_bookie_and_not_a_drained_one(browser, broker, show, name):
+    broker.configuration["managedLedgerDefaultEnsembleSize"] = "1"
+    with Bookie(30) as spare, Bookie(94.5) as filling, Bookie(30) as drained:
+        drained.read_only = True
+        daemon = show(broker.url, url_settings=bookie_settings(spare, filling, drained))
+        assert_link_opens(browser, name, *wait_for_finding(daemon, "disk_full_forecast", "critical"))
+        assert f"Disk usage of {filling.authority}" in browser.texts("h2")
