@@ -62,3 +62,23 @@ def cluster_with_long_names():
             daemon.wait_ready()
             wait_until(lambda: api(url, "topic", topic=LONG_TOPIC)["candidates"] == 5, "five cleanup candidates")
             yield url
+
+
+@contextlib.contextmanager
+def large_daemon(cluster):
+    """Yields the URL of a daemon that has polled a LargeCluster once, and has inspected all its suspect topics.
+
+    There is no second poll, so the fake brokers do not compete with the browser for CPU.
+    """
+    settings = {
+        "poll.interval": "1h",
+        "poll.topic_requests_per_second": 10_000,
+        "poll.metadata_requests_per_second": 10_000,
+        "poll.healthy_sample_ratio": "0.00001",
+    }
+    with contextlib.ExitStack() as stack:
+        for broker in cluster.brokers:
+            stack.enter_context(broker)
+        daemon = stack.enter_context(Daemon(cluster.brokers[0].url, defaults=settings))
+        daemon.wait_ready(deadline=600)
+        yield f"http://{daemon.address}/"

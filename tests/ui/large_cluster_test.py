@@ -1,22 +1,13 @@
 """The web UI on the benchmark cluster of 100,000 topics. Pages stay small because the server filters and paginates."""
 
-import contextlib
-
 import pytest
 
 from bench.large_cluster import LargeCluster
-from support.program import Daemon
 from ui.browser import fragment, plan_arguments
+from ui.clusters import large_daemon
 
 MAX_ELEMENTS = 3000
 MAX_API_BYTES = 100_000
-# The first poll inspects all suspect topics. There is no second poll, so the fake brokers do not compete with the browser for CPU.
-SETTINGS = {
-    "poll.interval": "1h",
-    "poll.topic_requests_per_second": 10_000,
-    "poll.metadata_requests_per_second": 10_000,
-    "poll.healthy_sample_ratio": "0.00001",
-}
 
 
 @pytest.fixture(scope="module")
@@ -28,12 +19,8 @@ def cluster():
 
 @pytest.fixture(scope="module")
 def url(cluster):
-    with contextlib.ExitStack() as stack:
-        for broker in cluster.brokers:
-            stack.enter_context(broker)
-        daemon = stack.enter_context(Daemon(cluster.brokers[0].url, defaults=SETTINGS))
-        daemon.wait_ready(deadline=300)
-        yield f"http://{daemon.address}/"
+    with large_daemon(cluster) as running:
+        yield running
 
 
 @pytest.mark.parametrize(
