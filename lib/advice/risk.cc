@@ -110,4 +110,10 @@ bool ends_disk_risk(const results::Evaluation& evaluation, std::span<const DiskF
   return after.room > detector::kAmpleRoom;
 }
 
+bool leaves_no_disk_risk(const results::Evaluation& evaluation, std::span<const DiskForecast> disks_after) {
+  if (evaluation.growth.is_incomplete()) return false;
+  return std::ranges::all_of(ledger_disks(disks_after),
+                             [](const DiskForecast& disk) { return disk.estimates.empty(); });
+}
+
 }  // namespace tidemark::advice
