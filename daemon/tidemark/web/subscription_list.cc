@@ -164,13 +164,17 @@ http::ServerResponse get_subscriptions(const PollResult& poll, Query& query) {
     rows.offer(std::move(row));
   };
   if (collapse) {
-    for (auto& group : results::ranked_groups(evaluation, {filter, add, kMaxGroups})) {
+    // Only notable subscriptions form groups. Grouping reads each topic twice, so leave out the others.
+    results::Filter notable = filter;
+    notable.notable = true;
+    for (auto& group : results::ranked_groups(evaluation, {notable, add, kMaxGroups})) {
       subscriptions += group.members.total();
       rows.offer(row_with_group_totals(std::move(group)));
     }
-  } else {
-    evaluation.for_each_subscription(filter, add);
   }
+  evaluation.for_each_subscription(filter, [&](const Subscription& subscription) {
+    if (!collapse || !is_notable(subscription)) add(subscription);
+  });
 
   return json_response(formats::json_object([&](JsonWriter& json) {
     json.member("at_ms", evaluation.at_ms);

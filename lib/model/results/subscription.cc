@@ -23,6 +23,11 @@ bool contains_ignoring_case(std::string_view text, std::string_view wanted) {
   return true;
 }
 
+bool is_found_by(std::string_view search, const model::CursorVerdict& verdict) {
+  return contains_ignoring_case(verdict.cursor, search) || contains_ignoring_case(topic_of(verdict), search) ||
+         (verdict.owner && contains_ignoring_case(*verdict.owner, search));
+}
+
 // An empty member of a Filter accepts any value.
 bool is_unset_or_equal(std::string_view wanted, std::string_view value) { return wanted.empty() || value == wanted; }
 
@@ -161,20 +166,14 @@ bool Filter::matches_topic(std::string_view topic_name) const {
   return is_unset_or_equal(tenant, parts.tenant) && is_unset_or_equal(ns, parts.ns);
 }
 
-bool Filter::matches_names(std::string_view topic_name, std::string_view cursor) const {
-  return is_unset_or_equal(name, cursor) && (search.empty() || contains_ignoring_case(cursor, search) ||
-                                             contains_ignoring_case(model::without_partition(topic_name), search));
-}
-
 bool Filter::matches(const model::CursorVerdict& verdict) const {
-  const bool finds_owner = !search.empty() && verdict.owner && is_unset_or_equal(name, verdict.cursor) &&
-                           contains_ignoring_case(*verdict.owner, search);
   return (!notable || is_notable(verdict)) && (!has_named_cause || names_cursor(verdict.cause)) &&
          (states.empty() || states.contains(last_known_state(verdict))) &&
          (partition_states.empty() || partition_states.intersects(verdict.partitions.states)) &&
          is_unset_or_equal(owner, verdict.owner.value_or("")) &&
          (group.empty() || model::is_group_named(group, verdict.cursor, group_of(verdict))) &&
-         (finds_owner || matches_names(verdict.topic, verdict.cursor)) && matches_topic(verdict.topic);
+         is_unset_or_equal(name, verdict.cursor) && (search.empty() || is_found_by(search, verdict)) &&
+         matches_topic(verdict.topic);
 }
 
 }  // namespace tidemark::results

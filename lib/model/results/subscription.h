@@ -51,16 +51,14 @@ struct PartitionMerger {
 struct Filter {
   // True if the topic or partition passes the `tenant`, `ns` and `topic` filters.
   bool matches_topic(std::string_view topic_name) const;
-  // True if the topic and cursor names pass the `name` and `search` filters.
-  bool matches_names(std::string_view topic_name, std::string_view cursor) const;
   bool matches(const model::CursorVerdict& verdict) const;
 
   std::string tenant = {};
   std::string ns = {};
   std::string topic = {};  // the name of a partitioned topic matches all its partitions
   std::string name = {};   // the name of the cursor
-  // Text to find in the topic or cursor name, ignoring case. An asterisk matches any text, as in the group name
-  // "web-*".
+  // Text to find in the topic, the cursor name or the owner, ignoring case. An asterisk matches any text, as in the
+  // group name "web-*".
   std::string search = {};
   model::StateSet states = {};            // compared with last_known_state()
   model::StateSet partition_states = {};  // selects subscriptions that are in one of these states on any partition

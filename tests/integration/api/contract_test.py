@@ -1,5 +1,6 @@
 """The OpenAPI file, parameter errors, status and the files of the web UI."""
 
+import gzip
 import re
 
 import jsonschema
@@ -170,6 +171,20 @@ def test_status_lists_the_errors_of_an_outage_as_inactive_after_recovery(broker,
         "503" in error["message"] and healthy["at_ms"] < error["first_ms"] <= error["last_ms"]
         for error in recovered["errors"]
     )
+
+
+def test_status_lists_clusters_in_the_order_of_the_configuration(broker, serve):
+    with Broker() as slow, Broker() as last:
+        slow.override(BROKER_STATS, hang=True)
+        clusters = f"    name: west\n  - url: {slow.url}\n    name: north\n  - url: {last.url}\n    name: east"
+        api = api_of(serve(broker.url, url_settings=clusters, poll__broker_stats_idle_timeout="1h"))
+        wait_until(lambda: sum(bool(one["poll"]) for one in api.get("status")["clusters"]) == 2, "two polls")
+        assert [one["name"] for one in api.get("status")["clusters"]] == ["west", "north", "east"]
+
+
+def test_ui_files_are_compressed_on_request(daemon):
+    _, headers, body = daemon.request("/ui/react-dom.js", headers={"Accept-Encoding": "gzip"})
+    assert headers["content-encoding"] == "gzip" and gzip.decompress(body) == daemon.request("/ui/react-dom.js")[2]
 
 
 def test_ui_files_are_served_unchanged_with_a_strict_policy(daemon):

@@ -110,6 +110,8 @@ def test_overview_sums_subscriptions_and_bytes_by_state_namespace_and_owner(api)
         ({"owner": "team-web"}, WEB),
         ({"group": "web-*"}, WEB),
         ({"search": "BILL"}, ["billing"]),
+        ({"search": " bill "}, ["billing"]),
+        ({"search": "TEAM-w"}, WEB),
         ({"search": "dlq"}, ["hold"]),
         ({"search": "partition-1"}, []),
         ({"search": "web", "state": "ok"}, []),
@@ -160,6 +162,43 @@ def test_a_collapsed_group_counts_shared_bytes_once(api):
         36000,
         40000,
     )
+
+
+def test_frees_bytes_leaves_out_what_an_equally_slow_cursor_needs(serve):
+    """On the first partition, "tied" shares its ledger with another subscription."""
+    first = Topic("a-partition-0", abandoned("tied", 190), abandoned("other", 180), live())
+    with Broker([first, Topic("a-partition-1", abandoned("tied", 190), live())]) as broker:
+        daemon = serve(broker.url)
+        daemon.wait_states(tied="abandoned", other="abandoned")
+        api = Api("http://" + daemon.address)
+        rows = api.get("subscriptions", sort="frees")["subscriptions"]
+        assert [pick(row, "subscription", "frees_bytes", "reclaimable_bytes") for row in rows] == [
+            ("tied", 20000, 40000),
+            ("other", 0, 20000),
+            ("live", None, None),
+        ]
+        assert (
+            api.get("subscription", topic=topic_name("a"), subscription="tied")["subscription"]["frees_bytes"] == 20000
+        )
+        second = api.get("topic", topic=topic_name("a-partition-1"))
+        assert [pick(row, "subscription", "partition") for row in second["on_other_partitions"]] == [
+            ("other", first.name)
+        ]
+
+
+def test_cursors_of_a_topic_are_searched_and_paginated(api):
+    def page(**parameters):
+        topic = api.get("topic", topic=topic_name("web"), **parameters)
+        return topic["total_cursors"], topic["matching_cursors"], [row["subscription"] for row in topic["cursors"]]
+
+    assert page(offset=1, limit=1) == (3, 3, WEB[1:2])
+    assert page(search="zq9") == (3, 1, WEB[2:])
+    assert page(offset=9) == (3, 3, [])
+
+
+def test_findings_are_filtered_by_group(api):
+    [finding] = api.get("findings/search", group="web-*")["findings"]
+    assert pick(finding, "rule", "count") == ("abandoned", 3)
 
 
 def test_a_filtered_group_has_only_the_sizes_of_its_matching_members(serve):

@@ -3,7 +3,7 @@ import { badge } from "./badges.js";
 import { el, h } from "./element.js";
 import { findingList } from "./finding_list.js";
 import * as format from "./format.js";
-import { card, empty, facts, heading, stat } from "./layout.js";
+import { card, empty, facts, heading, notice, stat } from "./layout.js";
 import { useScreen } from "./screen.js";
 import { table } from "./table.js";
 import { name } from "./text.js";
@@ -106,7 +106,7 @@ function monitoringFacts(cluster, { access, coverage, not_monitored: notMonitore
   ]);
 }
 
-/** @param {{poll: Poll, version: string, findings: Finding[]}} props */
+/** @param {{poll: Poll, version: string, findings: Finding[] | undefined}} props */
 function Status({ poll, version, findings }) {
   const { api, isCurrent, isComplete } = useScreen();
   const noErrors = isCurrent
@@ -120,7 +120,8 @@ function Status({ poll, version, findings }) {
       el("a.button", { href: "api/v1/status" }, "Status as JSON"),
     ),
     statCards(poll, isCurrent, isComplete),
-    findings.length > 0 && card("Findings about the admin API", null, findingList(findings)),
+    !findings && notice("warning", "The findings about the admin API could not be loaded."),
+    findings && findings.length > 0 && card("Findings about the admin API", null, findingList(findings)),
     card("Recent errors", null, poll.errors.length ? errorTable(poll.errors) : noErrors),
     el(
       "div.columns",
@@ -140,5 +141,5 @@ function Status({ poll, version, findings }) {
 export async function loadStatus(api, _route, poll, version) {
   // The status must be readable while the rest of the API is overloaded.
   const found = await api.get("findings/search", { rule: "admin_api_stall" }).catch(() => null);
-  return h(Status, { poll, version, findings: found?.findings ?? [] });
+  return h(Status, { poll, version, findings: found?.findings });
 }
