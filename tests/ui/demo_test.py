@@ -11,7 +11,7 @@ from ui.proxy import Proxy
 PAGE_CONTENT = {
     "overview": "Largest subscription groups",
     "subscriptions": "dashboard-trial",
-    "subscription": "No consumer is connected",
+    "subscription": "Mark-delete position",
     "topic": "Oldest: ledger",
     "findings": "disk_full_forecast",
     "bookies": "All bookies",
@@ -86,7 +86,7 @@ def test_overview_leads_to_a_plan_for_the_largest_leak(browser, demo):
     assert "such as 'dashboard-trial'" in browser.wait_text(".steps li", "tidemark plan")
 
     browser.click("a", "dashboard-trial")
-    assert "team-clicks" in browser.wait_text(".card", "Next steps")
+    assert "team-clicks" in browser.wait_text(".stat", "Owner")
     assert browser.run(
         "return Object.values(Chart.instances).map((chart) => chart.data.datasets[0].data.length > 10)"
     ) == [True, True]

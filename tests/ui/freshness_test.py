@@ -12,7 +12,7 @@ from ui.clusters import abandoned, bookie_settings
 from ui.proxy import Proxy
 
 REASSURANCE = re.compile(
-    "All data is visible|may be resolved|No rule reports|No findings|No failed requests|No matching|No abandoned"
+    "All data is visible|may be resolved|No rule reports|No findings|No errors|No matching|No abandoned"
     "|No action is needed|has no finding|are writable|100%"
 )
 

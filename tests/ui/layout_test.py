@@ -4,9 +4,8 @@ import re
 
 import pytest
 
-from support.fake_broker import Topic
 from ui.browser import DEMO_PAGES, api, fragment
-from ui.clusters import LONG, LONG_NAME_PAGES, abandoned, live
+from ui.clusters import LONG, LONG_NAME_PAGES
 from ui.proxy import Proxy
 
 # Returns the texts that reach past the window, their card or their table, or into the next cell.
@@ -15,7 +14,7 @@ CUT_TEXTS = """
     const cut = [];
     while (walker.nextNode()) {
       const parent = walker.currentNode.parentElement;
-      if (parent.closest(`.visually-hidden, #skip, select, ${arguments[0]}`)) continue;
+      if (parent.closest(".visually-hidden, #skip, select")) continue;
       const range = new Range();
       range.selectNode(walker.currentNode);
       const boxes = [".card", ".stat", ".table", "td", "dt", "dialog"].map((selector) => parent.closest(selector));
@@ -25,21 +24,16 @@ CUT_TEXTS = """
     return cut;"""
 
 
-def cut_texts(browser, width):
-    """On a phone, the table of bookies scrolls sideways."""
-    return browser.run(CUT_TEXTS, "[aria-label=Bookies]" if width < 600 else "noscript")
-
-
 @pytest.mark.parametrize("width", [1280, 390])
 @pytest.mark.parametrize("page", LONG_NAME_PAGES)
 def test_long_names_hide_nothing(browser, long_names, page, width):
     browser.emulate(width=width)
     browser.open(long_names + LONG_NAME_PAGES[page])
-    assert cut_texts(browser, width) == []
+    assert browser.run(CUT_TEXTS) == []
     if browser.all("#plan"):
         browser.click("#plan")
         browser.wait_text("dialog .command", "tidemark plan")
-        assert cut_texts(browser, width) == []
+        assert browser.run(CUT_TEXTS) == []
 
 
 @pytest.mark.parametrize("width", [1280, 390])
@@ -47,13 +41,13 @@ def test_long_names_hide_nothing(browser, long_names, page, width):
 def test_demo_hides_nothing(browser, demo, page, width):
     browser.emulate(width=width)
     browser.open(demo + DEMO_PAGES[page])
-    assert cut_texts(browser, width) == []
+    assert browser.run(CUT_TEXTS) == []
 
 
 def test_check_for_cut_texts_reports_one(browser, long_names):
     browser.open(long_names + LONG_NAME_PAGES["subscription"])
     browser.run("document.body.style.whiteSpace = 'nowrap'")
-    assert cut_texts(browser, 1280)
+    assert browser.run(CUT_TEXTS)
 
 
 def test_phone_shows_the_end_of_each_name_and_the_state_beside_its_checkbox(browser, long_names):
@@ -68,7 +62,7 @@ def test_evidence_of_the_demo_is_plain_and_fits_a_phone(browser, demo):
     browser.run("document.querySelectorAll('summary').forEach((summary) => summary.click())")
     labels = browser.wait(lambda: browser.texts(".facts dt"), "the evidence is shown")
     assert len(labels) > 50 and not [label for label in labels if re.search(r"_|bytes| ms$|seconds", label)]
-    assert cut_texts(browser, 390) == []
+    assert browser.run(CUT_TEXTS) == []
 
 
 def test_evidence_takes_its_label_and_unit_from_the_key(browser, broker, serve):
@@ -109,8 +103,17 @@ def test_every_finding_shows_its_next_step(browser, demo):
     assert browser.texts(".next-step") == remedies
 
 
-def test_backticks_in_a_name_stay(browser, broker, show):
-    broker.topics = [Topic("orders", abandoned("gone"), live())]
-    config = f"listen: 127.0.0.1:0\nclusters: [{{url: {broker.url}}}]\nowners: [{{topic: '.*', owner: 'team`a`b'}}]\n"
-    show(broker.url, fragment("subscription", topic=broker.topics[0].name, subscription="gone"), config=config)
-    browser.wait_text("ol.sentences", "team`a`b")
+def test_backticks_in_a_next_step_stay(browser, broker, serve):
+    step = "Ask the owner of 'a`b`c'."
+
+    def edit(path, _, document):
+        if path == "api/v1/subscription":
+            document["explanation"]["remedy"] = [step]
+
+    daemon = serve(broker.url)
+    daemon.wait_ready()
+    with Proxy(f"http://{daemon.address}/") as proxy:
+        proxy.edit = edit
+        browser.open(proxy.url + fragment("subscription", topic=broker.topics[0].name, subscription="gone"))
+        assert browser.texts("ol.sentences li") == [step]
+        browser.driver.get("about:blank")

@@ -80,17 +80,17 @@ export function bookieTable(bookies, shown, findingsOf, nowMs) {
         cell: (bookie) => link(href("bookies", { bookie: bookie.name }), name(bookie.name)),
       },
       { title: "Status", cell: (bookie) => bookieBadges(bookie, findingsOf(bookie)) },
-      { title: "Findings", kind: "number", cell: (bookie) => findingsOf(bookie).length },
+      { title: "Findings", kind: "number.wide-only", cell: (bookie) => findingsOf(bookie).length },
       { title: "Full in", kind: "number.strong", cell: (bookie) => fullIn(bookie, nowMs) },
-      { title: "Capacity", kind: "number", cell: (bookie) => format.bytes(bookie.capacity_bytes) },
+      { title: "Capacity", kind: "number.wide-only", cell: (bookie) => format.bytes(bookie.capacity_bytes) },
       {
         title: "Directory",
-        kind: "names",
+        kind: "names.wide-only",
         cell: perDisk((disk) => [name(disk.directory), disk.index && muted(" index")]),
       },
       { title: "Usage", kind: "number", cell: perDisk(usage) },
-      { title: "Growth per day", kind: "number", cell: perDisk(growth) },
-      { title: "Full on", kind: "nowrap", cell: perDisk(fullOn) },
+      { title: "Growth per day", kind: "number.wide-only", cell: perDisk(growth) },
+      { title: "Full on", kind: "nowrap.wide-only", cell: perDisk(fullOn) },
     ],
   });
 }

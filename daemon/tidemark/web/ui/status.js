@@ -110,7 +110,7 @@ function monitoringFacts(cluster, { access, coverage, not_monitored: notMonitore
 function Status({ poll, version, findings }) {
   const { api, isCurrent, isComplete } = useScreen();
   const noErrors = isCurrent
-    ? empty("No failed requests", "No poll has reported an error since Tidemark started.")
+    ? empty("No errors", "No poll has reported an error since Tidemark started.")
     : empty("Unknown", "This page has no current data.");
   return [
     heading(
