@@ -13,7 +13,7 @@ from ui.proxy import Proxy
 
 REASSURANCE = re.compile(
     "All data is visible|may be resolved|No rule reports|No findings|No errors|No matching|No abandoned"
-    "|No action is needed|has no finding|are writable|100%"
+    "|No action is needed|has no finding|are writable|Coverage 100%"
 )
 
 
@@ -23,7 +23,7 @@ def healthy_pages(topic):
         fragment("subscriptions", state="abandoned"),
         fragment("subscription", topic=topic.name, subscription="billing"),
         fragment("topic", topic=topic.name),
-        fragment("findings"),
+        fragment("findings", severity="warning"),
         fragment("findings", rule="abandoned"),
         fragment("status"),
     ]
@@ -89,7 +89,7 @@ def test_header_data_and_command_agree_after_a_switch_and_back(browser, two_clus
 def test_no_sentence_reassures_while_no_broker_responds(browser, broker, show):
     broker.topics = [Topic("payments", Subscription("billing", consumers=2))]
     daemon = show(broker.url, poll__healthy_sample_ratio=0)
-    for page in healthy_pages(broker.topics[0])[:4] + healthy_pages(broker.topics[0])[5:]:
+    for page in healthy_pages(broker.topics[0]):
         browser.open(f"http://{daemon.address}/{page}")
         browser.wait(lambda: REASSURANCE.search(browser.texts("#page")[0]), "the healthy page reassures")
     broker.override(".*", status=500, body="{}")
@@ -97,7 +97,7 @@ def test_no_sentence_reassures_while_no_broker_responds(browser, broker, show):
     daemon.wait_polls(3)
     for page in healthy_pages(broker.topics[0]):
         browser.open(f"http://{daemon.address}/{page}")
-        text = " ".join(browser.texts("#page > :not(.outlook, .three)"))  # Those have shares of 100%.
+        text = browser.texts("#page")[0]
         assert browser.all("#data-age .critical") and not REASSURANCE.search(text), text
     minutes, seconds = re.fullmatch(r"Data from (\d+m )?(?:(\d+)s )?ago", browser.texts("#data-age")[0]).groups()
     assert minutes or int(seconds) >= 4, "the age counts from the last response, and not from the last poll"

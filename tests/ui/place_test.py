@@ -18,7 +18,7 @@ def listed(browser, broker, show):
         Topic("web", *(abandoned(name, 190) for name in generated_names(4)), first_ledger=20),
     ]
     daemon = show(broker.url, fragment("subscriptions", sort="subscription", order="desc"))
-    browser.wait_text(".expander", "web-*")
+    browser.wait_text(".expander", "web-")
     return daemon
 
 

@@ -126,7 +126,7 @@ def test_subscription_on_only_one_partition_can_be_selected_from_any(browser, br
 def test_member_of_a_group_shows_what_removing_only_it_frees(browser, broker, show):
     broker.topics = [Topic("carts", *map(abandoned, generated_names(3, prefix="cart")), live())]
     show(broker.url, fragment("subscriptions", state="abandoned"))
-    browser.click(".expander", "cart-*")
+    browser.click(".expander", "cart-")
     alone = "0 B 20.0 kB together with equally slow cursors"
     browser.wait(lambda: column(browser, "Reclaimable") == ["20.0 kB", alone, alone, alone], "the members free nothing")
     browser.click("tr.member a")
