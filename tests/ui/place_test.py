@@ -107,4 +107,4 @@ def test_next_is_near_the_top_and_opens_the_first_rows(browser, listed):
     assert focused(browser) == "Next"
     browser.click(".pager:last-child a", "Previous")
     browser.wait_text(".pager", "Rows 1–50 of")
-    assert browser.is_in_view("tbody tr") and browser.is_in_view(":focus")
+    assert browser.is_in_view("tbody tr") and browser.is_in_view(".pager:focus-within")

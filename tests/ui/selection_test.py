@@ -14,9 +14,9 @@ from ui.proxy import Proxy
 OWNERS = "owners: [{topic: 'acme/shop/a.*', owner: team-a}, {topic: 'acme/shop/b.*', owner: team-b}]\n"
 
 
-def planned(browser):
-    """Runs the command of the plan dialog. Returns the plan."""
-    arguments = plan_arguments(browser)
+def planned(browser, daemon):
+    """Runs the command of the plan dialog with the path of the configuration file, as the dialog says. Returns the plan."""
+    arguments = [str(daemon.config) if word == "CONFIG_FILE" else word for word in plan_arguments(browser)]
     browser.click("dialog button", "Close")
     assert arguments[-2] == "--out"
     result = run("plan", *arguments[:-2], "--format", "json")
@@ -31,30 +31,30 @@ def names_in(plan, names):
 def test_command_plans_only_the_ticked_subscriptions(browser, broker, show):
     names = generated_names(6)
     broker.topics = [Topic("prices", *(abandoned(name, 190 if i < 3 else 50) for i, name in enumerate(names)))]
-    show(broker.url, fragment("topic", topic=broker.topics[0].name))
+    daemon = show(broker.url, fragment("topic", topic=broker.topics[0].name))
     for name in names[:3]:
         browser.click(f"input[value='{name}']")
     browser.wait_text(".selection", "Removing 3 subscriptions frees 20.0 kB")
-    plan = planned(browser)
+    plan = planned(browser, daemon)
     assert names_in(plan, names) == names[:3] and plan["frees_bytes"] == 20000
 
 
 def test_command_plans_only_the_filtered_owner_or_the_open_subscription(browser, broker, show):
     names = ["first", "second", "third"]
     broker.topics = [Topic("a", abandoned("first"), abandoned("second")), Topic("b", abandoned("third"))]
-    show(broker.url, fragment("subscriptions", owner="team-a"), **settings_with(broker, OWNERS))
-    assert names_in(planned(browser), names) == ["first", "second"]
+    daemon = show(broker.url, fragment("subscriptions", owner="team-a"), **settings_with(broker, OWNERS))
+    assert names_in(planned(browser, daemon), names) == ["first", "second"]
     browser.click("td a", "second")
     browser.wait_text("h1", "second")
-    assert names_in(planned(browser), names) == ["second"]
+    assert names_in(planned(browser, daemon), names) == ["second"]
 
 
 def test_command_runs_with_two_clusters(browser, broker, show):
     with Broker([Topic("parcels", abandoned("east-only"))], cluster="east") as east:
         page = fragment("subscriptions", cluster="east")
-        show(broker.url, page, url_settings=f"    name: west\n  - url: {east.url}\n    name: east")
+        daemon = show(broker.url, page, url_settings=f"    name: west\n  - url: {east.url}\n    name: east")
         browser.wait_text("tbody", "east-only")
-        assert names_in(planned(browser), ["gone", "east-only"]) == ["east-only"]
+        assert names_in(planned(browser, daemon), ["gone", "east-only"]) == ["east-only"]
 
 
 def test_any_of_5000_leftovers_can_be_kept(browser, broker, show):
@@ -67,7 +67,8 @@ def test_any_of_5000_leftovers_can_be_kept(browser, broker, show):
     browser.wait_text(".pager", "Rows 51–100 of 5,001")
     browser.click(f"input[value='{names[60]}']")
     browser.press("/", names[-1])
-    browser.click(f"input[value='{names[-1]}']")
+    browser.wait_rendered()
+    browser.click(f"td input[value='{names[-1]}']")
     browser.wait_text(".selection", "Removing 4,998 subscriptions frees 0 B")
     browser.driver.refresh()
     browser.wait_text(".selection", "Removing 4,998 subscriptions")
@@ -112,12 +113,12 @@ def test_subscription_on_only_one_partition_can_be_selected_from_any(browser, br
         Topic("orders-partition-1", abandoned("everywhere"), live(), first_ledger=20),
         Topic("orders-partition-2", abandoned("everywhere"), abandoned("partial"), live(), first_ledger=30),
     ]
-    show(broker.url, fragment("topic", topic=topic_name("orders-partition-0")))
+    daemon = show(broker.url, fragment("topic", topic=topic_name("orders-partition-0")))
     browser.click("input[value=everywhere]")
     browser.wait_text(".selection", "20.0 kB on this partition and 40.0 kB on all partitions")
     browser.click("input[value=partial]")
     text = browser.wait_text(".selection", "20.0 kB on this partition and 60.0 kB on all partitions")
-    assert "in use" not in text and planned(browser)["frees_bytes"] == 60000
+    assert "in use" not in text and planned(browser, daemon)["frees_bytes"] == 60000
     browser.click("button", "Clear selection")
     browser.click("button", "Select cleanup candidates")
     browser.wait_text(".selection", "Removing 2 subscriptions frees 20.0 kB on this partition and 60.0 kB on all")
