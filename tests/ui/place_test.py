@@ -1,11 +1,15 @@
 """Updates, slow responses, Back and Reload keep the reader's choices and place."""
 
+import threading
+
 import pytest
 from selenium.webdriver.common.keys import Keys
 
 from support.fake_broker import Topic
+from support.waiting import TIMEOUT
 from ui.browser import column, fragment
 from ui.clusters import abandoned, generated_names, live
+from ui.proxy import Proxy
 
 NAMES = [f"{first}{second}ing" for first in "bcdfghjklmnp" for second in "aeiouyrlwh"]  # 120 names that form no group
 
@@ -50,6 +54,17 @@ def test_search_and_filters_add_up_before_any_response(browser, listed):
     browser.wait(lambda: column(browser, "Subscription") == ["baing"], "the search leaves one row")
     for parameter in "search=ba", "state=abandoned", "namespace=acme%2Fshop", "sort=pinned":
         assert parameter in browser.driver.current_url
+
+
+def test_rows_do_not_wait_for_the_values_of_the_filters(browser, listed):
+    released = threading.Event()
+    with Proxy(f"http://{listed.address}/") as proxy:
+        proxy.edit = lambda path, *_: path == "api/v1/overview" and released.wait(TIMEOUT)
+        browser.open(proxy.url + fragment("subscriptions"))
+        assert len(browser.all("tbody tr")) == 50 and not browser.all("#state-abandoned")
+        released.set()
+        browser.wait_text("#state-abandoned", "124")
+        browser.driver.get("about:blank")
 
 
 def test_poll_keeps_the_focus_and_the_scroll_position_of_a_table(browser, broker, listed):

@@ -172,9 +172,12 @@ http::ServerResponse get_subscriptions(const PollResult& poll, Query& query) {
       rows.offer(row_with_group_totals(std::move(group)));
     }
   }
-  evaluation.for_each_subscription(filter, [&](const Subscription& subscription) {
-    if (!collapse || !is_notable(subscription)) add(subscription);
-  });
+  const auto without_finding = model::StateSet::where([](model::State state) { return !is_finding(state); });
+  if (!collapse || filter.states.empty() || filter.states.intersects(without_finding)) {
+    evaluation.for_each_subscription(filter, [&](const Subscription& subscription) {
+      if (!collapse || !is_notable(subscription)) add(subscription);
+    });
+  }
 
   return json_response(formats::json_object([&](JsonWriter& json) {
     json.member("at_ms", evaluation.at_ms);

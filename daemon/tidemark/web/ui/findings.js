@@ -8,6 +8,7 @@ import { PAGE_SIZE, paged, pastLastPage } from "./pager.js";
 import { href } from "./route.js";
 import { useScreen } from "./screen.js";
 import { link, muted } from "./text.js";
+import { useOverview, withOverview } from "./use_overview.js";
 
 /** @import { Page } from "./pages.js" */
 
@@ -23,8 +24,9 @@ function noFindings(isFiltered, isComplete) {
   return empty("No findings", "No rule reports a problem.");
 }
 
-/** @param {{overview: Overview, page: ResponseOf<"findings/search">}} props */
-function Findings({ overview, page }) {
+/** @param {{early: Overview | undefined, page: ResponseOf<"findings/search">}} props */
+function Findings({ early, page }) {
+  const overview = useOverview(early);
   const { route, isComplete } = useScreen();
   const { severity, rule, namespace, topic, subscription } = route.params;
   const hasOtherFilter = Boolean(rule || namespace || topic || subscription);
@@ -34,7 +36,7 @@ function Findings({ overview, page }) {
       { severity: value },
       value === severity,
       value,
-      !hasOtherFilter && muted(format.number(overview.findings_by_severity[value])),
+      overview && !hasOtherFilter && muted(format.number(overview.findings_by_severity[value])),
     ),
   );
   const list = rule ? findingList(page.findings) : groupedFindingList(page.findings);
@@ -43,16 +45,8 @@ function Findings({ overview, page }) {
     el(
       "div.toolbar",
       { role: "search" },
-      filterSelect(
-        "rule",
-        "All rules",
-        overview.findings_by_rule.map((item) => item.rule),
-      ),
-      filterSelect(
-        "namespace",
-        "All namespaces",
-        overview.namespaces.map((item) => item.name),
-      ),
+      filterSelect("rule", "All rules", overview?.findings_by_rule.map((item) => item.rule) ?? []),
+      filterSelect("namespace", "All namespaces", overview?.namespaces.map((item) => item.name) ?? []),
       el(
         "div.chips",
         { role: "group", "aria-label": "Severities" },
@@ -72,9 +66,9 @@ function Findings({ overview, page }) {
 
 /** @type {Page} */
 export async function loadFindings(api, { params: { severity, rule, namespace, topic, subscription, offset } }) {
-  const [overview, page] = await Promise.all([
-    api.get("overview"),
+  const [page, early] = await withOverview(
+    api,
     api.get("findings/search", { severity, rule, namespace, topic, subscription, offset, limit: PAGE_SIZE }),
-  ]);
-  return h(Findings, { overview, page });
+  );
+  return h(Findings, { early, page });
 }

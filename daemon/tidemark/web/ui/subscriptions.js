@@ -12,6 +12,7 @@ import { SearchBox } from "./search_box.js";
 import { isGroup, rowKey } from "./subscription_cells.js";
 import { subscriptionTable } from "./subscription_table.js";
 import { link, muted } from "./text.js";
+import { useOverview, withOverview } from "./use_overview.js";
 
 /** @import { Page } from "./pages.js" */
 /** @import { Route } from "./route.js" */
@@ -42,10 +43,12 @@ function filterOf({ params: { search, state, namespace, owner, topic, group } })
 
 /**
  * One link per state that toggles it in the filter. The counts are for the whole cluster, so other filters hide them.
- * @param {Overview} overview
+ * @param {Overview | undefined} overview
  * @param {ReturnType<filterOf>} filter
  */
-function stateChips({ subscriptions: counts, findings_by_rule: rules }, { state: states, ...others }) {
+function stateChips(overview, { state: states, ...others }) {
+  const counts = overview?.subscriptions ?? {};
+  const rules = overview?.findings_by_rule ?? [];
   const active = states?.split(",") ?? [];
   const showsCounts = !Object.values(others).some(Boolean);
   // Internal cursors are not in `counts`.
@@ -74,12 +77,13 @@ function noMatches(isComplete) {
 
 /**
  * @param {object} props
- * @param {Overview} props.overview
+ * @param {Overview | undefined} props.early
  * @param {ResponseOf<"subscriptions">} props.page
  * @param {Map<string, Subscription[]>} props.members The members of the open groups, by rowKey().
  * @param {Finding[]} props.findings
  */
-function Subscriptions({ overview, page, members, findings }) {
+function Subscriptions({ early, page, members, findings }) {
+  const overview = useOverview(early);
   const { route, isComplete } = useScreen();
   const filter = filterOf(route);
   const order = route.params.sort ? "" : " The largest come first, as in a scan.";
@@ -93,16 +97,8 @@ function Subscriptions({ overview, page, members, findings }) {
       "div.toolbar",
       { role: "search" },
       h(SearchBox, { label: "Search names, topics and owners" }),
-      filterSelect(
-        "namespace",
-        "All namespaces",
-        overview.namespaces.map((item) => item.name),
-      ),
-      filterSelect(
-        "owner",
-        "All owners",
-        overview.owners.map((item) => item.name),
-      ),
+      filterSelect("namespace", "All namespaces", overview?.namespaces.map((item) => item.name) ?? []),
+      filterSelect("owner", "All owners", overview?.owners.map((item) => item.name) ?? []),
       stateChips(overview, filter),
       filterChips(["topic", "group"]),
     ),
@@ -128,11 +124,13 @@ export async function loadSubscriptions(api, route) {
     order,
     limit: PAGE_SIZE,
   };
-  const [overview, page, found] = await Promise.all([
-    api.get("overview"),
-    api.get("subscriptions", { ...query, offset, collapse: !group }),
-    group ? api.get("findings/search", { namespace, topic, group, limit: GROUP_FINDINGS }) : null,
-  ]);
+  const [[page, found], early] = await withOverview(
+    api,
+    Promise.all([
+      api.get("subscriptions", { ...query, offset, collapse: !group }),
+      group ? api.get("findings/search", { namespace, topic, group, limit: GROUP_FINDINGS }) : null,
+    ]),
+  );
   const members = new Map();
   const open = page.subscriptions.filter((row) => isGroup(row) && route.all("open").includes(rowKey(row)));
   await Promise.all(
@@ -145,5 +143,5 @@ export async function loadSubscriptions(api, route) {
       members.set(rowKey(row), subscriptions);
     }),
   );
-  return h(Subscriptions, { overview, page, members, findings: found?.findings ?? [] });
+  return h(Subscriptions, { early, page, members, findings: found?.findings ?? [] });
 }
