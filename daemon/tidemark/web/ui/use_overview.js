@@ -7,15 +7,17 @@ import { useLoad } from "./use_load.js";
 const GRACE_MS = 100;
 
 /**
- * Returns the rows, and the overview if it arrives about as soon. The filters then do not move the rows afterward.
+ * Returns the rows, and the overview if it follows at once. The filters then do not move the rows afterward.
  * @template T
  * @param {Api} api
  * @param {Promise<T>} rows
  * @returns {Promise<[T, Overview | undefined]>}
  */
 export async function withOverview(api, rows) {
+  // The daemon builds one response at a time, so an earlier request for the overview would delay the rows.
+  const loaded = await rows;
   const overview = api.get("overview").catch(() => undefined);
-  return [await rows, await Promise.race([overview, new Promise((resolve) => setTimeout(resolve, GRACE_MS))])];
+  return [loaded, await Promise.race([overview, new Promise((resolve) => setTimeout(resolve, GRACE_MS))])];
 }
 
 /**
