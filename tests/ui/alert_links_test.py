@@ -97,13 +97,23 @@ def staged_finding(name, demo):
     return labels, finding
 
 
+def follow_real_findings(browser, demo, name):
+    """Follows the link for each of the alert's rules that the demo has a finding of. Returns False if there is none."""
+    real = {labels["rule"]: labels for labels in finding_labels(demo, rules_of(name))}
+    for rule, labels in real.items():
+        try:
+            assert_link_opens(browser, name, demo, labels)
+        except (AssertionError, StopIteration):
+            if labels in finding_labels(demo, [rule]):
+                raise
+            return follow_real_findings(browser, demo, name)  # The demo keeps running, and has ended the finding.
+    return bool(real)
+
+
 @pytest.mark.parametrize("name", FINDING_ALERTS)
 def test_link_opens_the_finding_and_its_next_step(browser, demo, name):
     """If the demo has none of the alert's findings, a proxy adds one to the searches that it matches."""
-    real = {labels["rule"]: labels for labels in finding_labels(demo, rules_of(name))}
-    for labels in real.values():
-        assert_link_opens(browser, name, demo, labels)
-    if real:
+    if follow_real_findings(browser, demo, name):
         return
     labels, finding = staged_finding(name, demo)
 
