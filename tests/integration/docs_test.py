@@ -17,8 +17,8 @@ def prose(page):
 
 
 def anchors(page):
-    """Returns the anchors that GitHub generates for the page's headings."""
-    return {
+    """Returns the page's explicit anchors, and those that GitHub generates for its headings."""
+    return set(re.findall(r'<a id="([\w-]+)">', prose(page))) | {
         re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-")
         for heading in re.findall(r"^#+ (.*)", prose(page), re.M)
     }
@@ -47,6 +47,37 @@ def test_broken_links_are_reported(tmp_path):
         "# A heading\n[a](#a-heading) [b](page.md#other) [c](missing.md) [d](https://example.org) `[e](code)`"
     )
     assert list(broken_links(page)) == ["page.md#other", "missing.md"]
+
+
+def dead_references(text):
+    """Returns the pages and anchors that `text` names, as a path under docs/ or as a runbook's URL, and that do not exist."""
+    text = text.replace("https://runbooks.example.com/tidemark/", "docs/runbooks/")
+    references = re.findall(r"\b(docs/[\w/-]+\.md)(?:#([\w-]+))?", text)
+    sections = re.findall(r'"([A-Z][^"\n]+)" in (docs/[\w/-]+\.md)', text)
+    references += [(path, title.lower().replace(" ", "-")) for title, path in sections]
+    return [
+        f"{path}#{anchor}"
+        for path, anchor in references
+        if not (ROOT / path).is_file() or (anchor and anchor not in anchors(ROOT / path))
+    ]
+
+
+def test_dead_references_are_reported():
+    text = 'docs/cleanup.md#approve, docs/gone.md, "No title" in docs/scale.md, https://runbooks.example.com/tidemark/stuck.md#x'
+    assert dead_references(text) == ["docs/gone.md#", "docs/runbooks/stuck.md#x", "docs/scale.md#no-title"]
+
+
+@pytest.mark.parametrize("folder", ["lib", "daemon", "deploy", "config"])
+def test_pages_that_the_sources_name_exist(folder):
+    files = [path for path in (ROOT / folder).rglob("*") if path.is_file() and path.suffix != ".pyc"]
+    dead = {str(path): dead_references(path.read_text(errors="replace")) for path in files}
+    assert files and {path: references for path, references in dead.items() if references} == {}
+
+
+def test_pages_that_a_release_names_exist():
+    released = (ROOT / "tests/data/released/doc_links.txt").read_text()
+    assert "docs/disk-full.md#a-damaged-entry-log" in released
+    assert dead_references(released) == []
 
 
 @each_page

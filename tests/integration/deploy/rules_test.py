@@ -1157,16 +1157,21 @@ def test_rules_and_example_configuration_pass_promtool_lint():
 
 def test_every_alert_links_to_a_runbook_entry_that_covers_its_rules():
     pages = set(RUNBOOKS.glob("*.md")) - {RUNBOOKS / "README.md"}
-    entries = {
-        f"{page.name}#{entry.split()[0].lower()}": entry
-        for page in pages
-        for entry in page.read_text().split("\n## ")[1:]
-    }
+    entries, headings = {}, []
+    for page in pages:
+        # An entry can have a second anchor, which the links of released alerts use.
+        parts = re.split(r'\n(?:<a id="(\w+)"></a>\n\n)?## (.*)', page.read_text())
+        for anchor, heading, text in zip(parts[1::3], parts[2::3], parts[3::3]):
+            headings.append(heading)
+            entries |= {f"{page.name}#{name}": heading + text for name in (anchor, heading.lower()) if name}
+        assert f"]({page.name})" in (RUNBOOKS / "README.md").read_text()
+    assert sorted(headings) == sorted(ALERTS)
+    critical = re.findall(r"`(Tidemark\w+)`", (RUNBOOKS / "README.md").read_text())
     for alert, rule in ALERTS.items():
         _, link = rule["annotations"]["runbook_url"].split(RUNBOOK_BASE)
         assert alert in entries[link]
         assert all(name in entries[link] for owner, name, *_ in FINDING_ALERTS if owner == alert), alert
-        assert f"[`{alert}`]({link}) | {rule['labels']['severity']}" in (RUNBOOKS / "README.md").read_text()
+        assert rule["labels"]["severity"] == ("critical" if alert in critical else "warning"), alert
 
 
 def test_alerts_link_to_documented_pages_of_the_web_ui():
