@@ -1,4 +1,4 @@
-"""Follows docs/disk-full.md on a cluster whose bookie is read-only and whose broker has restarted."""
+"""Follows docs/bookie-recovery.md on a cluster whose bookie is read-only and whose broker has restarted."""
 
 import re
 import subprocess
@@ -17,7 +17,8 @@ TOPIC = f"persistent://{NAMESPACE}/clicks"
 
 
 def settings_in_guide():
-    section = (ROOT / "docs/disk-full.md").read_text().split("## If topics cannot be read")[1].split("\n## ")[0]
+    guide = (ROOT / "docs/bookie-recovery.md").read_text()
+    section = guide.split("## If topics cannot be read")[1].split("\n## ")[0]
     return dict(re.findall(r"`(\w+)=([\d.]+)`", section))
 
 

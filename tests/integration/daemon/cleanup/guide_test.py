@@ -8,7 +8,7 @@ import subprocess
 
 import pytest
 
-from integration.daemon.cleanup.plan_file import abandoned, cursors, live
+from integration.daemon.cleanup.plan_file import QUESTION, abandoned, cursors, live
 from support.daily_topic import DailyTopic
 from support.fake_broker import Subscription, Topic
 from support.program import BINARY, ROOT, run
@@ -77,6 +77,18 @@ def test_owner_gets_a_list_with_one_command_and_two_more_apply_the_answer(shell,
     assert [line for line in documented.splitlines() if line not in shell(listing).splitlines()] == []
     shell(applying, answer="yes\n")
     assert sorted(broker.removed) == [("clicks", "debug-anna"), ("views", "test")]
+
+
+@pytest.mark.usefixtures("shell")
+def test_prompt_is_as_documented(cleanup):
+    cleanup.plan(arguments=["--topic", "shop/catalog/prices"], approve=False)
+    with cleanup.terminal() as terminal:
+        terminal.wait_for(QUESTION)
+        shown = cleanup.file.with_name("terminal.txt").read_text()
+    [documented] = blocks("Approve", "text")
+    assert GUIDE.count("```text") == 2, "Compare each screen of the guide with the program."
+    printed = [line.rstrip() for line in shown.splitlines()]
+    assert [line for line in documented.splitlines() if line not in printed] == [], shown
 
 
 def test_weekly_report_has_one_list_per_owner(shell, broker, tmp_path):
