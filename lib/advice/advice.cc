@@ -1,3 +1,6 @@
+// Between the steps that end the risk and the rest, the ranking has those that are at least half as large as the
+// largest, and then adding disk space. From the smallest loss to the largest, the order is: nothing, an abandoned
+// backlog, an idle backlog, data that is silenced, protected or retained, and unknown data.
 #include "advice/advice.h"
 
 #include <fmt/format.h>

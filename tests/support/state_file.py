@@ -1,4 +1,4 @@
-"""Edits state files. See docs/development/state-format.md."""
+"""Edits state files. See lib/history/state/state.proto."""
 
 
 def with_flipped_bit(state):

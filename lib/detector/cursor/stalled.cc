@@ -1,5 +1,16 @@
 // The `stalled` state: the broker should be advancing the cursor but is not. Covers replication, compaction,
 // deduplication snapshots, and dispatch to consumers that have available permits.
+//
+// A cursor with a backlog is stalled in these cases:
+// - A subscription: nothing was dispatched or acknowledged for detect.stuck_after, although consumers have permits. The
+//   cause is open_transaction if every inspection in that time found an open transaction.
+// - A replicator: it has been disconnected, or has not advanced while the backlog grew.
+// - Compaction or deduplication: it is overdue, and has not advanced for detect.stuck_after.
+// - Another system cursor: it has not advanced for detect.internal_stuck_after, or for 1.5 times its longest pause if
+//   that is longer.
+//
+// Without history, the broker's timestamps must prove that time. A timestamp of 0 counts from the topic's load, if the
+// backlog is as old. Any other old backlog is `ok` with the evidence `unjudged`.
 #include <algorithm>
 
 #include "detector/cursor/states.h"

@@ -1,3 +1,15 @@
+// The forecast has these steps:
+// 1. project_topic() estimates a topic's future size: the larger of its retained data and its largest backlog, within
+//    its TTL and quota. TopicPools projects the topics that have no ledger list.
+// 2. GrowthSum adds up the growth of all topics, with entry headers and all copies.
+// 3. forecast_disks() spreads that growth evenly over the writable bookies, and adds each disk's own trends as further,
+//    independent estimates.
+// 4. decide() sets the severity, and hold_alert() holds it.
+// 5. choose_date() and choose_caveats() select each disk's one date and one caveat.
+//
+// Traffic and compaction are assumed to repeat every 24 hours. A detect.disk_window under two days is meant for tests,
+// and shortens that day to 1/14 of the window. Without a disk size, each bookie's emptiest disk is assumed to hold only
+// topic data.
 #include "detector/forecast/forecast.h"
 
 #include <algorithm>

@@ -1,3 +1,10 @@
+// A disk's trends use only its used bytes, so enlarging the disk does not reset them. Each period has its own rate:
+// - The last six hours, or a half, quarter and so on: the mean, if the usage rose throughout.
+// - The last day: its slowest eight hours, if the disk then fills within five days.
+// - The last two or three days: the slowest day.
+// - The last week: its slowest third, without the topics that have a limit.
+// - The last two weeks: the median of three equal parts, at most their mean. This needs twelve days of history and no
+//   fall in the last part. It finds growing traffic under a retention time.
 #include <algorithm>
 
 #include "detector/bookie/disks.h"

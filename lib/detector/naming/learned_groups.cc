@@ -1,3 +1,21 @@
+// No rule about one name recognizes every random string, so do not add a matcher for one. This file proposes sets of
+// names, and succession.h decides from their use whether a set is a leak:
+// 1. A word is fixed if the subscriptions with that word are a leak, and the client's next name has it too. The most
+//    common word is tried first, and further words divide its names among clients.
+// 2. In a name without separators, the first or last three letters stand in for a word.
+// 3. Names with the same fixed words form a group. If most have one length, a name that differs by over two characters
+//    stays out.
+// 4. If most of them share a group by name, they keep it.
+//
+// Names without a fixed part get no group. The state file has the learned groups and the lookalikes, because a cleanup
+// removes the evidence for both. A scan without it forms no group until there are five leftovers again.
+//
+// Known limits:
+// - Chosen names in a sequence, such as campaign-alpha, can join a group.
+// - Replicas that were deployed only twice form no group, unless they are a Deployment's pods.
+// - An instance that runs on while its sibling restarts many times is a lookalike.
+// - A topic load erases the times of the last use. Leftovers that stopped in the same ledger then seem to have been in
+//   use side by side, so a scan can miss a short crash loop.
 #include "detector/naming/learned_groups.h"
 
 #include <algorithm>

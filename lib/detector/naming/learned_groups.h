@@ -1,6 +1,6 @@
 #pragma once
 // Groups the subscriptions of a client whose names have a random part that no rule about a single name recognizes. The
-// names propose a group, and their use confirms it; see succession.h and docs/development/groups.md.
+// names propose a group, and their use confirms it; see succession.h and learned_groups.cc.
 
 #include <span>
 #include <vector>

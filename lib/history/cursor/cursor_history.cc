@@ -1,3 +1,15 @@
+// Besides the uses that docs/limitations.md lists, these can make an age too high or leave it unconfirmed:
+// - A cursor is reset, and the topic is unloaded or the cursor's ledger rolls over before the next read. If the
+//   position differs from a known one, the confirmed age restarts. The estimate continues if a crash or a TTL can
+//   explain the difference.
+// - A cursor is reset once to the same position, after a read within two minutes of its last advance. That write to the
+//   cursor ledger looks like the broker's own delayed write.
+// - A consumer acknowledges between two polls, and its broker crashes before the position is read. The age is corrected
+//   when the topic is loaded, which tidemark-cleanup does before a removal.
+// - A subscription is created again at the same position. The topic's next inspection notices that.
+// - The state file is lost after a poll saw a consumer. The restore from Prometheus ignores the last 15 minutes without
+//   a sample.
+// - An Exclusive consumer leaves in the middle of a large backlog, which can look like a cursor reset.
 #include "history/cursor/cursor_history.h"
 
 #include <utility>

@@ -1,3 +1,10 @@
+// A crash loses the polls since the last snapshot, and one of them may have seen a consumer. Subscriptions then keep
+// their states and ages, but an age stays confirmed only if another source proves the gap. After a clean shutdown, a
+// gap of up to 15 minutes counts as monitored.
+//
+// A failed write keeps both snapshots, and is retried after each poll. A file that needs a backup is never replaced
+// until the backup exists. Data about consumers that the configuration no longer allows is erased from both snapshots,
+// but not from backups.
 #include "history/state_file/state_file.h"
 
 #include <fcntl.h>

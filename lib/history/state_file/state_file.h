@@ -1,5 +1,5 @@
 #pragma once
-// Saves snapshots of a cluster's history, and reads them after a restart. See docs/development/state-format.md.
+// Saves snapshots of a cluster's history, and reads them after a restart. state/state.proto has the format.
 //
 //   FILE           the latest snapshot; it is only ever replaced by a complete, synced file
 //   FILE.previous  the snapshot before it, which is read if FILE is damaged

@@ -1,3 +1,14 @@
+// With the default timeout, the client behaves as follows:
+// - Concurrency rises by one per eight responses, and halves after a rejection or a broken connection. A high latency
+//   lowers it only if a canary is slow too.
+// - The first HTTP 429 limits a server to 50 requests per second. Later rejections lower that to as few as 4.
+// - HTTP 429 and 503 get up to five retries with backoff, and other failures one.
+// - After one timeout, other requests wait only about a second. The last pass waits 30 seconds again, or 10 if timeouts
+//   continue.
+// - If a broker or the metadata store stalls for up to a minute, the queue waits.
+//
+// A URL with several hosts has its own queues, like a load balancer, so no other host answers a request that is meant
+// for one broker. The lookups of an unknown redirect target are part of the redirected request, and bypass the queues.
 #include "poller/collect/admin_client.h"
 
 #include <fmt/format.h>

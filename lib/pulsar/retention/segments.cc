@@ -1,3 +1,5 @@
+// A segment reports its size and the size of its largest backlog. The other backlogs are derived from their entry
+// counts.
 #include "pulsar/retention/segments.h"
 
 #include <map>

@@ -1,3 +1,8 @@
+// A healthy topic without its ledger list gets no new held_without_cursor or ttl_retention finding, and the forecast
+// counts it with its namespace. A topic that has such a finding keeps being inspected, so that the finding lasts.
+//
+// If a topic's subscriptions do not fit, all of them are unknown. They keep their last findings, but none has
+// reclaimable bytes. The limits do not cover one buffer for each broker, of up to an eighth of poll.max_response_bytes.
 #include "poller/inventory/topics/topic_cache.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Older and newer programs must read each other's state files. See docs/development/state-format.md.
+// Older and newer programs must read each other's state files. See lib/history/state/state.proto.
 #include <algorithm>
 #include <filesystem>
 #include <string>
