@@ -134,7 +134,7 @@ def test_configuration_examples_are_valid(page, tidemark, tmp_path):
             assert "missing.ndjson" in result.stderr, example
 
 
-def test_the_index_lists_every_page():
-    docs = ROOT / "docs"
-    listed = {docs / path for path in re.findall(r"\]\(([^)#]+)", (docs / "README.md").read_text())}
-    assert {page for page in docs.glob("**/*.md") if page.parent.name != "runbooks"} - listed == {docs / "README.md"}
+def test_the_readme_lists_every_page():
+    table = (ROOT / "README.md").read_text().partition("\n## Documentation\n")[2]
+    listed = {ROOT / path for path in re.findall(r"\]\(([^)#]+)", table)}
+    assert {page for page in ROOT.glob("docs/**/*.md") if page.parent.name != "runbooks"} - listed == set()
