@@ -1,4 +1,4 @@
-// Besides the uses that docs/limitations.md lists, these can make an age too high or leave it unconfirmed:
+// Besides the uses that docs/limitations.md lists, these can make an age too high:
 // - A cursor is reset, and the topic is unloaded or the cursor's ledger rolls over before the next read. If the
 //   position differs from a known one, the confirmed age restarts. The estimate continues if a crash or a TTL can
 //   explain the difference.
@@ -9,7 +9,6 @@
 // - A subscription is created again at the same position. The topic's next inspection notices that.
 // - The state file is lost after a poll saw a consumer. The restore from Prometheus ignores the last 15 minutes without
 //   a sample.
-// - An Exclusive consumer leaves in the middle of a large backlog, which can look like a cursor reset.
 #include "history/cursor/cursor_history.h"
 
 #include <utility>

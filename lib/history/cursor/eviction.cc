@@ -1,7 +1,5 @@
-// A size quota explains a move if the backlog had reached 98% of the quota, was trimmed to between 80% and 95% of it,
-// and no other cursor is clearly slower. An age quota explains it if the cursor has passed only whole ledgers or
-// expired messages that are old enough. A reset to such a position cannot be told from an eviction. If message sizes
-// vary widely, an eviction can end elsewhere, and then counts as a use.
+// A reset to where an eviction would have left the cursor cannot be told from that eviction. If message sizes vary
+// widely, an eviction can end elsewhere, and then counts as a use.
 #include "history/cursor/eviction.h"
 
 #include "model/policies.h"

@@ -1,3 +1,15 @@
+// To add a source, write one file in sources/, modeled on acknowledged_ranges.cc. Its namespace is the file name.
+// - Date a fact by the time of its response, such as `consumers_at_ms`, not by `in.seen.now`. Polls repeat a response
+//   until it is refreshed.
+// - Choose an ID up to 255 that no source has ever had. The state file stores it, and `tidemark explain` shows the
+//   name.
+// - A fact cannot be withdrawn. A false use lowers an age, but a false quiet period can get a needed subscription
+//   deleted.
+// - Report no quiet period from `t` if `in.history.evidence.has_use_after(t)`. The source has missed one use and may
+//   have missed more.
+// - If you know only "at or after", use `make_activity_range()`, which also cuts off a stored period that the use
+//   disproves.
+// - A fact with an unknown time is ignored, and a time in the future counts as now.
 #include "history/cursor/source.h"
 
 #include <algorithm>

@@ -1,6 +1,15 @@
-"""Writes the state file, plans, recordings and audit log of a release. See docs/development/release.md.
+"""Writes the state file, plans, recordings and audit log of a release. To add a release to the tests:
 
-Usage, in tests/: python3 -m integration.released.write_files VERSION
+1. If it writes a new field, extend cluster.py and this script until a file has it. Add topics instead of changing them,
+   because the plans of earlier releases refer to them.
+2. Run these commands on the release's commit. The second one prints the fields of the state file that have no value.
+
+       tests/run.sh integration && source deploy/activate.sh && cd tests
+       "$TIDEMARK_PYTHON" -m integration.released.write_files VERSION
+       "$TIDEMARK_PYTHON" -m integration.released.names >data/released/names.txt
+
+3. Check that each line that left names.txt has an upgrade step in CHANGELOG.md.
+4. Add the pages and anchors that the release's messages name to data/released/doc_links.txt.
 """
 
 import json
