@@ -1,3 +1,5 @@
+// A reset to where an eviction would have left the cursor cannot be told from that eviction. If message sizes vary
+// widely, an eviction can end elsewhere, and then counts as a use.
 #include "history/cursor/eviction.h"
 
 #include "model/policies.h"
