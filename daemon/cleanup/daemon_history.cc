@@ -38,13 +38,13 @@ Result<std::string> DaemonHistory::load() {
   }
   is_required_ = true;
   loaded_fingerprint_ = fingerprint_before_read;
-  history_ = std::move(read);
+  history_ = cleanup::RecordedActivity(read);
   complete_until_ms_ = state.complete_until_ms;
   if (const Result<void> recent = check_is_recent(); !recent) return recent.error();
   return std::string();
 }
 
-Result<const history::History*> DaemonHistory::current() {
+Result<const cleanup::RecordedActivity*> DaemonHistory::current() {
   if (file_fingerprint() != loaded_fingerprint_) {
     if (const auto loaded = load(); !loaded) return loaded.error();
   }

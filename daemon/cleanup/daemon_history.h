@@ -10,8 +10,8 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "cleanup/apply/recorded_activity.h"
 #include "cleanup/plan.h"
-#include "history/history.h"
 
 namespace tidemark::daemon {
 
@@ -31,7 +31,7 @@ class DaemonHistory {
 
   // Returns the daemon's history, after reloading the state file if it has changed. The pointer is valid until the next
   // call. Fails like load().
-  Result<const history::History*> current();
+  Result<const cleanup::RecordedActivity*> current();
 
  private:
   using FileFingerprint = std::tuple<std::filesystem::file_time_type, std::uintmax_t, std::filesystem::perms>;
@@ -44,7 +44,7 @@ class DaemonHistory {
   OptionalTime complete_until_ms_;  // see SavedState
   std::set<std::string_view> topics_;
   FileFingerprint loaded_fingerprint_;
-  history::History history_;
+  cleanup::RecordedActivity history_;
 };
 
 }  // namespace tidemark::daemon

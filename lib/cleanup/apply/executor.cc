@@ -23,7 +23,6 @@ constexpr Duration kMinBatchTime = std::chrono::seconds{1};
 constexpr const char* kSubscriptionStillExistsError = "the broker accepted the removal, but the subscription exists";
 
 using SteadyClock = std::chrono::steady_clock;
-using Cursors = std::span<const PlannedCursor>;
 
 // Returns the admin API path that deletes a subscription. The name is percent-encoded twice, because the broker decodes
 // it twice. Dots are encoded too, because ".." would address the topic itself.
@@ -129,7 +128,7 @@ struct ExecutionState {
   const ExecuteOptions& options;
   const AdminApi& api;
   Namesakes& namesakes;
-  const history::History* history = nullptr;
+  const RecordedActivity* history = nullptr;
   SteadyClock::time_point next_deletion = api.now();
   ExecuteSummary summary = {};
 };
@@ -185,7 +184,10 @@ class TopicCleanup {
     if (has_batch_ended()) read_topic();
     if (read_error_) return run_.audit_not_removed(removal, run_.to_failed_outcome(*read_error_));
     if (!subscription_exists(removal)) return run_.audit_not_removed(removal, {Outcome::kGone});
-    if (std::optional<Outcome> failed = run_guards(removal)) return run_.audit_not_removed(removal, std::move(*failed));
+    latest_check_ = recheck(run_.plan, removal, topic_, removal_tracker_, run_.options.silences, run_.options.overrides,
+                            *run_.history);
+    if (std::optional<Outcome> failed = add_guards_of_run(removal))
+      return run_.audit_not_removed(removal, std::move(*failed));
     const Decision decision = decide_on(removal);
     if (!decision && asks_and_gets_confirmation(removal, decision.error())) {
       end_batch();  // The answer may have taken hours.
@@ -200,10 +202,9 @@ class TopicCleanup {
     return outcome;
   }
 
-  // Sets `latest_check_`. Returns an outcome only if a namesake could not be read, and no guard forbids the removal.
-  std::optional<Outcome> run_guards(const PlannedRemoval& removal) {
-    latest_check_ = recheck(run_.plan, removal, topic_, removal_tracker_, run_.options.silences, run_.options.overrides,
-                            *run_.history);
+  // Adds the guards of the namesakes and the bookies to `latest_check_`. Returns an outcome only if a namesake could
+  // not be read, and no guard forbids the removal.
+  std::optional<Outcome> add_guards_of_run(const PlannedRemoval& removal) {
     GuardResults& guards = latest_check_.guards;
     const Result<GuardResult> namesakes = run_.namesakes.check(removal, *run_.history);
     const bool is_unsafe = std::ranges::count(guards, Safety::kUnsafe, &GuardResult::safety) > 0;
@@ -320,15 +321,6 @@ class TopicCleanup {
     return order;
   }
 
-  // Returns what a removal that is not in the batch yet frees on one partition. The audit log cannot wait for the
-  // batch's end.
-  detector::FreedStorage freed_by_next_removal(const PlannedRemoval& removal, const PlannedCursor& cursor) {
-    const model::TopicView& view = *checked_views_.at(cursor.topic);
-    std::vector<std::string_view> order = removal_order(view).names;
-    order.push_back(removal.subscription);
-    return detector::freed_in_order(topic_.snapshot(), &view, order).back();
-  }
-
   // Computes the bytes that each removal of the batch frees on the partition `view`, and adds them to its outcome. The
   // sizes in the plan are out of date if a subscription was kept or the topic has grown.
   void predict_freed_bytes(const model::Snapshot& snapshot, const model::TopicView& view) {
@@ -361,7 +353,8 @@ class TopicCleanup {
       is_first_partition = false;
       Outcome outcome = objection ? *objection : unsubscribe(removal, remaining);
       std::optional<detector::FreedStorage> frees;
-      if (outcome.kind == Outcome::kRemoved) frees = freed_by_next_removal(removal, cursor);
+      if (outcome.kind == Outcome::kRemoved)
+        frees = removal_tracker_.freed_by(removal.subscription, topic_.snapshot(), checked_views_.at(cursor.topic));
       run_.audit(outcome.event(), removal, cursor, outcome.detail, frees);
       if (outcome.kind == Outcome::kGone) continue;
       if (outcome.kind != Outcome::kRemoved) {
@@ -392,15 +385,17 @@ class TopicCleanup {
     return {Outcome::kSkipped, reason};
   }
 
-  // Reads the partitions of `cursors` again and repeats the safety checks. Returns nullopt if the first cursor can
+  // Reads the partitions of `cursors` again and repeats their safety checks. Returns nullopt if the first cursor can
   // still be removed, and otherwise the outcome to report.
   std::optional<Outcome> check_again(const PlannedRemoval& removal, Cursors cursors) {
     for (const auto& cursor : cursors) {
       if (topic_.find(cursor.topic, removal.subscription) == nullptr) continue;
       if (const auto read = refresh_partition(cursor.topic); !read) return run_.to_failed_outcome(read.error());
     }
-    run_.namesakes.observe(topic_);
-    if (std::optional<Outcome> failed = run_guards(removal)) return failed;
+    run_.namesakes.observe(topic_, cursors);
+    latest_check_ =
+        recheck_partitions(run_.plan, removal, cursors, topic_, removal_tracker_, run_.options.silences, *run_.history);
+    if (std::optional<Outcome> failed = add_guards_of_run(removal)) return failed;
     if (const Decision decision = decide_on(removal); !decision) return skipped_for(decision.error());
     if (topic_.find(cursors.front().topic, removal.subscription) == nullptr) return Outcome{Outcome::kGone};
     return std::nullopt;
@@ -445,7 +440,7 @@ class TopicCleanup {
     // scalable topic returns 204 even if it has removed nothing.
     const auto read = refresh_partition(cursor.topic);
     if (!read) return run_.to_failed_outcome(reply.ok() ? read.error().at("cannot confirm the removal") : reply.error);
-    run_.namesakes.observe(topic_);
+    run_.namesakes.observe(topic_, remaining.first(1));
     if (topic_.find(cursor.topic, removal.subscription) == nullptr) return {Outcome::kRemoved};
     if (reply.may_retry_delete) {
       auto outcome = unsubscribe(removal, remaining);

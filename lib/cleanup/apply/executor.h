@@ -12,11 +12,11 @@
 #include "cleanup/apply/audit_log.h"
 #include "cleanup/apply/cluster_reader.h"
 #include "cleanup/apply/namesakes.h"
+#include "cleanup/apply/recorded_activity.h"
 #include "cleanup/apply/storage_meter.h"
 #include "cleanup/guard.h"
 #include "cleanup/plan.h"
 #include "detector/naming/silences.h"
-#include "history/history.h"
 
 namespace tidemark::cleanup {
 
@@ -54,7 +54,7 @@ struct ExecuteOptions {
   detector::Silences silences;
   // Returns the subscription history that the daemon has recorded, which may be empty. The pointer must stay valid
   // until the next call. An error stops the cleanup.
-  std::function<Result<const history::History*>()> history;
+  std::function<Result<const RecordedActivity*>()> history;
   std::function<bool(Duration)> sleep;  // returns false if the user has interrupted the run
   WriteAccess* write = nullptr;         // null for a dry run
   // Called with the outcome of each subscription.

@@ -125,6 +125,7 @@ Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const Removals& remova
     partition.stored = std::move(**stored);
     partition.view = merge_partition_responses(name, live.shadow_source_, live.policies_.defaults.cursor_names,
                                                partition.stored, nullptr, nullptr);
+    live.marks_.add(*partition.view);
   }
   if (live.partitions_.empty()) return live;
   if (const auto done = live.read_policies(); !done) return done.error();
@@ -196,6 +197,7 @@ Result<void> LiveTopic::refresh_segments() {
   }
   auto& partition = partitions_[topic_];
   partition.view = std::make_shared<const model::TopicView>(std::move(view));
+  marks_.add(*partition.view);
   partition.segments = std::move(*layout);
   partition.sample = MessageSample{.obstacle = "the admin API does not return the messages of a scalable topic"};
   return {};
@@ -237,6 +239,7 @@ Result<void> LiveTopic::refresh_cursors(const std::string& name) {
   Partition& partition = partitions_.at(name);
   partition.view = merge_partition_responses(name, shadow_source_, policies_.defaults.cursor_names, partition.stored,
                                              &*internal, &*stats);
+  marks_.add(*partition.view);
   if (partition.sample) add_counted_delayed_messages(*partition.view, *partition.sample);
   return {};
 }
@@ -261,7 +264,6 @@ model::Snapshot LiveTopic::snapshot() const {
   auto result = policies_;
   result.at_ms = SystemClock{}.now();
   result.protection_marks = marks_;
-  for (const auto& [name, partition] : partitions_) result.protection_marks.add(*partition.view);
   return result;
 }
 

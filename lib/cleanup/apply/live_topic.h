@@ -63,7 +63,7 @@ class LiveTopic {
   std::set<std::string> subscriptions_;   // the subscriptions that the plan lists
   std::set<std::string> loaded_in_plan_;  // partition names
   model::Snapshot policies_;
-  // The protections found by additional requests: use by a Pulsar function, dead letters, or a shadow topic.
+  // The protections that any response has shown, such as use by a Pulsar function, dead letters, or a shadow topic.
   model::ProtectionMarks marks_;
   // If this is a partitioned shadow topic, the name of its source topic. Otherwise empty.
   std::string shadow_source_;

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "cleanup/apply/recheck.h"
 #include "model/names.h"
 
 namespace tidemark::cleanup {
@@ -29,7 +28,11 @@ Namesakes::Namesakes(const Plan& plan) : plan_(&plan) {
   for (const PlannedRemoval* member : plan.all_members()) names_[namespace_and_name(*member)].members.push_back(member);
   std::erase_if(names_, [](const auto& entry) { return entry.second.members.size() == 1; });
   for (const auto& [key, name] : names_) {
-    for (const PlannedRemoval* member : name.members) members_by_topic_[member->topic].push_back(member);
+    for (const PlannedRemoval* member : name.members) {
+      members_by_topic_[member->topic].push_back(member);
+      for (const PlannedCursor& cursor : member->cursors)
+        cursors_by_partition_[cursor.topic].emplace_back(member, &cursor);
+    }
   }
 }
 
@@ -67,8 +70,21 @@ void Namesakes::observe(const LiveTopic& topic) {
   const model::Snapshot snapshot = topic.snapshot();
   for (const PlannedRemoval* member : members->second) {
     find(*member)->doubts.erase(member->topic);
-    for (GuardResult& unused : check_unused_on_broker(*plan_, *member, topic, snapshot))
+    for (GuardResult& unplanned : check_partition_list(*member, topic)) record(*member, std::move(unplanned));
+    for (GuardResult& unused : check_unused_on_broker(*plan_, *member, member->cursors, topic, snapshot))
       record(*member, std::move(unused));
+  }
+}
+
+void Namesakes::observe(const LiveTopic& topic, Cursors read) {
+  const model::Snapshot snapshot = topic.snapshot();
+  for (const PlannedCursor& partition : read) {
+    const auto cursors = cursors_by_partition_.find(partition.topic);
+    if (cursors == cursors_by_partition_.end()) continue;
+    for (const auto& [member, cursor] : cursors->second) {
+      for (GuardResult& unused : check_unused_on_broker(*plan_, *member, {cursor, 1}, topic, snapshot))
+        record(*member, std::move(unused));
+    }
   }
 }
 
@@ -98,13 +114,12 @@ void Namesakes::record(const PlannedRemoval& member, GuardResult unused) {
   }
 }
 
-Result<GuardResult> Namesakes::check(const PlannedRemoval& removal, const history::History& history) {
+Result<GuardResult> Namesakes::check(const PlannedRemoval& removal, const RecordedActivity& history) {
   Name* name = find(removal);
   if (name == nullptr) return GuardResult::safe();
-  const TimeMs history_ms = history.clock().at_ms.value_or(0);
-  if (std::exchange(name->history_ms, history_ms) != history_ms) {
+  if (std::exchange(name->history_ms, history.poll_ms()) != history.poll_ms()) {
     for (const PlannedRemoval* member : name->members)
-      record(*member, check_unused_in_history(*plan_, *member, history));
+      record(*member, check_unused_in_history(*plan_, *member, member->cursors, history));
   }
   if (name->use) return *name->use;
   if (!name->is_read) return GuardResult::unknown("the subscriptions with the same name were not read");

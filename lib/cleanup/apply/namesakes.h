@@ -8,13 +8,15 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/result.h"
 #include "cleanup/apply/cluster_reader.h"
 #include "cleanup/apply/live_topic.h"
+#include "cleanup/apply/recheck.h"
+#include "cleanup/apply/recorded_activity.h"
 #include "cleanup/guard.h"
 #include "cleanup/plan.h"
-#include "history/history.h"
 
 namespace tidemark::cleanup {
 
@@ -33,6 +35,8 @@ class Namesakes {
   void read(ClusterReader& cluster, std::string_view topic, bool may_load);
   // Records what a read by the caller shows about the namesakes on that topic.
   void observe(const LiveTopic& topic);
+  // The same, after the caller has read only the partitions of `read`. It clears no error.
+  void observe(const LiveTopic& topic, Cursors read);
   // Records that the namesakes on `topic` could not be read. The next observe() clears the error.
   void record_failure(std::string_view topic, const Error& error);
   // Records that a consumer of this subscription was found in another way.
@@ -42,7 +46,7 @@ class Namesakes {
 
   // Returns the guard that is safe if no namesake of `removal` may have been used since the plan. Fails if one could
   // not be read. `history` is the daemon's, and may be empty. Sends no requests.
-  Result<GuardResult> check(const PlannedRemoval& removal, const history::History& history);
+  Result<GuardResult> check(const PlannedRemoval& removal, const RecordedActivity& history);
 
  private:
   // One subscription name in one namespace.
@@ -60,6 +64,7 @@ class Namesakes {
   const Plan* plan_;
   std::map<std::pair<std::string_view, std::string_view>, Name> names_;
   std::map<std::string_view, Removals> members_by_topic_;
+  std::map<std::string_view, std::vector<std::pair<const PlannedRemoval*, const PlannedCursor*>>> cursors_by_partition_;
   std::set<std::string_view> taken_topics_;
   std::set<const PlannedRemoval*> removed_;
 };

@@ -151,25 +151,6 @@ GuardResult check_unchanged_since_plan(TimeMs inactive_ms, Duration plan_age, co
       "would hide a consumer; write a new plan");
 }
 
-// Checks that the daemon's history shows no activity of the cursor after `inactive_ms`.
-// The history is needed because a broker forgets activity times when it unloads a topic.
-GuardResult check_no_recorded_activity(TimeMs inactive_ms, const history::History& history, std::string_view partition,
-                                       std::string_view subscription) {
-  const auto topic = history.unpack_topic(partition);
-  const auto* cursor = topic ? topic->find(subscription) : nullptr;
-  if (cursor == nullptr) return GuardResult::safe();
-  const auto inactivity = cursor->inactivity();
-  // Ignore activity that the daemon inferred only from a change in the cursor's stored metadata, because TTL expiry
-  // also changes it. check_unchanged_since_plan() checks for such changes. Use the time of the last consumer instead.
-  const bool is_from_metadata = inactivity.used_source == history::kStoredMetadataSourceId;
-  const auto active_ms =
-      (is_from_metadata ? cursor->consumers.connected_ms : inactivity.used_ms) + history.clock().ahead;
-  if (!is_after(active_ms, inactive_ms)) return GuardResult::safe();
-  return GuardResult::unsafe(
-      fmt::format("the daemon saw it in use at or after {}; write a new plan with the daemon's history",
-                  format_iso8601(*active_ms)));
-}
-
 // Any activity after this time prevents the removal. Comparing with the plan's creation time alone would miss a
 // consumer that connected after the scan read the topic, but before the plan was written.
 TimeMs last_accepted_activity_ms(const Plan& plan, const PlannedRemoval& removal) {
@@ -251,18 +232,6 @@ bool has_shorter_retention(const PlannedRemoval& removal, const model::Snapshot&
   return is_lower_limit(current.minutes, shown.minutes) || is_lower_limit(current.megabytes, shown.megabytes);
 }
 
-// True if removing the subscription after the others in `removed` deletes offloaded ledgers.
-bool deletes_offloaded_data(const model::Snapshot& snapshot, const model::TopicView& topic,
-                            std::string_view subscription, const std::set<std::string_view>& removed) {
-  if (topic.ledgers.sums().offloaded_bytes == 0) return false;
-  std::vector<std::string_view> order;
-  for (const model::CursorView& other : topic.cursors) {
-    if (other.name != subscription && removed.contains(other.name)) order.push_back(other.name);
-  }
-  order.push_back(subscription);
-  return detector::freed_in_order(snapshot, &topic, order).back().offloaded_bytes > 0;
-}
-
 // The cautions that apply to a removal now, each with its warning.
 using CautionWarnings = std::map<Caution, std::string>;
 
@@ -282,14 +251,17 @@ void check_cautions_were_shown(const CautionWarnings& found, const PlannedRemova
 
 void RemovalTracker::add_expected_removal(const PlannedRemoval& removal) {
   expected_removals_.insert(removal.subscription);
+  order_.push_back(removal.subscription);
   shown_for_any_removal_.insert(removal.cautions.begin(), removal.cautions.end());
   cached_protections_.clear();
+  cached_freed_.clear();
 }
 
 void RemovalTracker::cancel_removal(std::string_view subscription) {
   expected_removals_.erase(subscription);
   removed.erase(subscription);
   cached_protections_.clear();
+  cached_freed_.clear();
 }
 
 bool RemovalTracker::was_shown(Caution caution, const PlannedRemoval& removal) const {
@@ -308,54 +280,94 @@ const std::vector<model::ProtectionSet>& RemovalTracker::protections(
   return known.protections;
 }
 
-GuardResults check_unused_on_broker(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic,
-                                    const model::Snapshot& snapshot) {
-  const TimeMs inactive_ms = last_accepted_activity_ms(plan, removal);
-  const Duration plan_age{snapshot.at_ms - plan.created_ms};
+detector::FreedStorage RemovalTracker::freed_by(std::string_view subscription, const model::Snapshot& snapshot,
+                                                const std::shared_ptr<const model::TopicView>& partition) {
+  CachedFreed& known = cached_freed_[partition->name];
+  if (known.view != partition) {
+    std::vector<std::string_view> order;
+    for (const std::string_view name : order_) {
+      const model::CursorView* cursor = model::find_cursor(*partition, name);
+      const bool is_durable = cursor != nullptr && cursor->kind != model::CursorKind::kReader;
+      if (is_durable && expected_removals_.contains(name)) order.push_back(name);
+    }
+    const std::vector<detector::FreedStorage> freed = detector::freed_in_order(snapshot, partition.get(), order);
+    known = {partition, {}};
+    for (std::size_t i = 0; i < order.size(); ++i) known.by_subscription.emplace(order[i], freed[i]);
+  }
+  const auto found = known.by_subscription.find(subscription);
+  return found != known.by_subscription.end() ? found->second : detector::kUnknownSize;
+}
+
+GuardResults check_partition_list(const PlannedRemoval& removal, const LiveTopic& topic) {
+  std::set<std::string_view> planned;
+  for (const PlannedCursor& cursor : removal.cursors) planned.insert(cursor.topic);
   GuardResults guards;
   for (const auto& [name, partition] : topic.partitions()) {
-    const model::CursorView* cursor = topic.find(name, removal.subscription);
-    if (cursor == nullptr) continue;
-    const auto planned = std::ranges::find(removal.cursors, name, &PlannedCursor::topic);
-    if (planned == removal.cursors.end()) {
-      guards.push_back(GuardResult::unsafe("the subscription also exists on " + name + ", which is not in the plan"));
-      continue;
-    }
-    GuardResult unused = check_unchanged_since_plan(inactive_ms, plan_age, *planned, snapshot, partition, *cursor);
-    guards.push_back(naming_partition(std::move(unused), removal, name));
+    if (planned.contains(name) || topic.find(name, removal.subscription) == nullptr) continue;
+    guards.push_back(GuardResult::unsafe("the subscription also exists on " + name + ", which is not in the plan"));
   }
   return guards;
 }
 
-GuardResult check_unused_in_history(const Plan& plan, const PlannedRemoval& removal, const history::History& history) {
+GuardResults check_unused_on_broker(const Plan& plan, const PlannedRemoval& removal, Cursors cursors,
+                                    const LiveTopic& topic, const model::Snapshot& snapshot) {
   const TimeMs inactive_ms = last_accepted_activity_ms(plan, removal);
-  for (const PlannedCursor& planned : removal.cursors) {
-    GuardResult unused = check_no_recorded_activity(inactive_ms, history, planned.topic, removal.subscription);
-    if (!unused.is_safe()) return naming_partition(std::move(unused), removal, planned.topic);
+  const Duration plan_age{snapshot.at_ms - plan.created_ms};
+  GuardResults guards;
+  for (const PlannedCursor& planned : cursors) {
+    const model::CursorView* cursor = topic.find(planned.topic, removal.subscription);
+    if (cursor == nullptr) continue;
+    const LiveTopic::Partition& partition = topic.partitions().at(planned.topic);
+    GuardResult unused = check_unchanged_since_plan(inactive_ms, plan_age, planned, snapshot, partition, *cursor);
+    guards.push_back(naming_partition(std::move(unused), removal, planned.topic));
+  }
+  return guards;
+}
+
+GuardResult check_unused_in_history(const Plan& plan, const PlannedRemoval& removal, Cursors cursors,
+                                    const RecordedActivity& history) {
+  const TimeMs inactive_ms = last_accepted_activity_ms(plan, removal);
+  for (const PlannedCursor& planned : cursors) {
+    const OptionalTime used_ms = history.last_use_ms(planned.topic, removal.subscription);
+    if (!is_after(used_ms, inactive_ms)) continue;
+    const std::string reason =
+        fmt::format("the daemon saw it in use at or after {}; write a new plan with the daemon's history",
+                    format_iso8601(*used_ms));
+    return naming_partition(GuardResult::unsafe(reason), removal, planned.topic);
   }
   return GuardResult::safe();
 }
 
 Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, RemovalTracker& removing,
                 const detector::Silences& silences, const config::Overrides& overrides,
-                const history::History& history) {
+                const RecordedActivity& history) {
+  Recheck result = recheck_partitions(plan, removal, removal.cursors, topic, removing, silences, history);
+  GuardResults guards = check_partition_list(removal, topic);
+  guards.insert(guards.begin(), check_overrides(plan, removal, overrides));
+  for (const auto& [name, partition] : topic.partitions()) {
+    if (topic.find(name, removal.subscription) == nullptr) result.guards.push_back(check_inspected(partition));
+  }
+  result.guards.insert(result.guards.begin(), guards.begin(), guards.end());
+  return result;
+}
+
+Recheck recheck_partitions(const Plan& plan, const PlannedRemoval& removal, Cursors cursors, const LiveTopic& topic,
+                           RemovalTracker& removing, const detector::Silences& silences,
+                           const RecordedActivity& history) {
   const auto snapshot = topic.snapshot();
   Recheck result;
   GuardResults& guards = result.guards;
-  guards.push_back(check_overrides(plan, removal, overrides));
-  for (GuardResult& unused : check_unused_on_broker(plan, removal, topic, snapshot))
-    guards.push_back(std::move(unused));
-  guards.push_back(check_unused_in_history(plan, removal, history));
+  guards = check_unused_on_broker(plan, removal, cursors, topic, snapshot);
+  guards.push_back(check_unused_in_history(plan, removal, cursors, history));
   model::ProtectionSet protections;
   CautionWarnings cautions;
   bool has_backlog = false;
   bool has_delayed_messages = false;
-  for (const auto& [name, partition] : topic.partitions()) {
-    guards.push_back(check_inspected(partition));
-    const model::CursorView* cursor = topic.find(name, removal.subscription);
+  for (const PlannedCursor& planned : cursors) {
+    const model::CursorView* cursor = topic.find(planned.topic, removal.subscription);
     if (cursor == nullptr) continue;
-    const auto planned = std::ranges::find(removal.cursors, name, &PlannedCursor::topic);
-    if (planned == removal.cursors.end()) continue;
+    const LiveTopic::Partition& partition = topic.partitions().at(planned.topic);
+    guards.push_back(check_inspected(partition));
     const model::TopicView& view = *partition.view;
     if (partition.sample && !view.scalable) guards.push_back(check_positions_for_readers(view));
     guards.push_back(unsafe_if_reason(silence_skip_reason(silences, view, *cursor, removal.group, snapshot.at_ms)));
@@ -369,13 +381,14 @@ Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic
       result.warnings.insert(emptied->warning);
       for (const Caution caution : emptied->cautions()) cautions[caution] = emptied->warning;
     }
-    if (deletes_offloaded_data(snapshot, view, removal.subscription, removing.removed))
+    const bool has_offloaded_data = view.ledgers.sums().offloaded_bytes > 0;
+    if (has_offloaded_data && removing.freed_by(removal.subscription, snapshot, partition.view).offloaded_bytes > 0)
       cautions[Caution::kTieredStorage] = kTieredStorageRisk;
     if (retention::is_geo_replicated(snapshot, view)) cautions[Caution::kGeoReplicated] = kGeoReplicatedRisk;
-    if (may_have_been_unloaded(plan, *planned, partition, *cursor))
+    if (may_have_been_unloaded(plan, planned, partition, *cursor))
       cautions[Caution::kUnloadedSincePlan] = kUnloadedSincePlanRisk;
     if (has_shorter_retention(removal, snapshot, view)) cautions[Caution::kShorterRetention] = kShorterRetentionRisk;
-    if (has_unread_messages(*planned, view, *cursor)) has_backlog = true;
+    if (has_unread_messages(planned, view, *cursor)) has_backlog = true;
     if (has_delayed_backlog(partition, *cursor)) has_delayed_messages = true;
   }
   guards.push_back(unsafe_if_reason(protection_skip_reason(protections, plan.include)));

@@ -3,17 +3,22 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "cleanup/apply/live_topic.h"
+#include "cleanup/apply/recorded_activity.h"
 #include "cleanup/guard.h"
 #include "cleanup/plan.h"
 #include "detector/naming/silences.h"
-#include "history/history.h"
+#include "detector/storage/freed_storage.h"
 
 namespace tidemark::cleanup {
+
+// Some or all of the partitions of one planned removal.
+using Cursors = std::span<const PlannedCursor>;
 
 // The result of repeating the safety checks just before a removal.
 struct Recheck {
@@ -26,7 +31,7 @@ struct Recheck {
 // thread-safe.
 class RemovalTracker {
  public:
-  // Adds a subscription that is expected to be removed.
+  // Adds a subscription that is expected to be removed, after those that were added before.
   void add_expected_removal(const PlannedRemoval& removal);
   // Undoes add_expected_removal() for a subscription that will not be removed.
   void cancel_removal(std::string_view subscription);
@@ -40,6 +45,9 @@ class RemovalTracker {
   // valid until the next call of any method.
   const std::vector<model::ProtectionSet>& protections(const Plan& plan, const model::Snapshot& snapshot,
                                                        const std::shared_ptr<const model::TopicView>& partition);
+  // Returns what an expected removal frees on the partition, after the expected removals before it. It is cached too.
+  detector::FreedStorage freed_by(std::string_view subscription, const model::Snapshot& snapshot,
+                                  const std::shared_ptr<const model::TopicView>& partition);
 
   // The subscriptions removed so far (also in a dry run), and the one being checked.
   std::set<std::string_view> removed;
@@ -51,17 +59,27 @@ class RemovalTracker {
     std::vector<model::ProtectionSet> protections;
   };
 
+  struct CachedFreed {
+    std::shared_ptr<const model::TopicView> view;
+    std::map<std::string_view, detector::FreedStorage> by_subscription;
+  };
+
   std::set<std::string_view> expected_removals_;
+  std::vector<std::string_view> order_;  // of add_expected_removal(), including cancelled removals
   Cautions shown_for_any_removal_;
   std::map<std::string, CachedProtections> cached_protections_;  // by partition
+  std::map<std::string, CachedFreed> cached_freed_;              // by partition
 };
 
-// The part of recheck() that looks for a use since the plan in the brokers' responses. Returns one guard for each
-// partition that has the subscription. `snapshot` is that of `topic`.
-GuardResults check_unused_on_broker(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic,
-                                    const model::Snapshot& snapshot);
+// The part of recheck() that looks for the subscription on partitions that the plan lacks. Returns a guard for each.
+GuardResults check_partition_list(const PlannedRemoval& removal, const LiveTopic& topic);
+// The part of recheck() that looks for a use since the plan in the brokers' responses. Returns one guard for each of
+// `cursors` that still exists. `snapshot` is that of `topic`.
+GuardResults check_unused_on_broker(const Plan& plan, const PlannedRemoval& removal, Cursors cursors,
+                                    const LiveTopic& topic, const model::Snapshot& snapshot);
 // The part of recheck() that looks for such a use in the daemon's history.
-GuardResult check_unused_in_history(const Plan& plan, const PlannedRemoval& removal, const history::History& history);
+GuardResult check_unused_in_history(const Plan& plan, const PlannedRemoval& removal, Cursors cursors,
+                                    const RecordedActivity& history);
 
 // Checks on every partition that a planned removal is still safe, and that its approval still covers it. It does not
 // measure the inactivity again, because loading a topic resets the broker's timestamps. If detect.overrides now
@@ -69,6 +87,11 @@ GuardResult check_unused_in_history(const Plan& plan, const PlannedRemoval& remo
 // no requests.
 Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, RemovalTracker& removing,
                 const detector::Silences& silences, const config::Overrides& overrides,
-                const history::History& history);
+                const RecordedActivity& history);
+
+// Repeats the checks of recheck() whose results can change when the partitions of `cursors` are read again.
+Recheck recheck_partitions(const Plan& plan, const PlannedRemoval& removal, Cursors cursors, const LiveTopic& topic,
+                           RemovalTracker& removing, const detector::Silences& silences,
+                           const RecordedActivity& history);
 
 }  // namespace tidemark::cleanup

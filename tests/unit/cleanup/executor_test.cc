@@ -26,7 +26,7 @@ struct Run {
     plan.cluster = "fake";
     write.bookies = {GuardResult::safe()};
     plan.groups.emplace_back();
-    options.history = [this]() -> Result<const history::History*> { return &history; };
+    options.history = [this]() -> Result<const RecordedActivity*> { return &history; };
     options.sleep = [this](Duration length) {
       cluster.steady_now += std::max(length, Duration{0});
       return true;
@@ -99,7 +99,7 @@ struct Run {
   FakeCluster cluster;
   ClusterReader reader{cluster};
   Plan plan;
-  history::History history;
+  RecordedActivity history;
   ExecuteOptions options;
   WriteAccess write;
   std::function<Reply(const std::string&)> send_delete = [this](const std::string& path) {
@@ -126,7 +126,7 @@ struct Job : Run {
     daemon.history.adjust_to_clock({.at_ms = cluster.ago(kHour)});
     daemon.poll(cluster.ago(kHour), {.consumers = 1});
     daemon.poll(cluster.ago(kHour - kMinute));
-    history.restore(daemon.history.save());
+    history = RecordedActivity(daemon.history);
   }
 };
 
@@ -390,7 +390,7 @@ TEST_CASE("a cleanup stops before the next removal") {
     removed = 1;
   }
   SECTION("if the daemon's history becomes unreadable") {
-    run.options.history = [&]() -> Result<const history::History*> {
+    run.options.history = [&]() -> Result<const RecordedActivity*> {
       if (run.cluster.removed.empty()) return &run.history;
       return Error{Errc::kIo, "damaged"};
     };

@@ -119,7 +119,7 @@ struct Scene {
     daemon.history.adjust_to_clock({.at_ms = seen_ms, .ahead = ahead});
     daemon.poll(seen_ms, {.consumers = 1});
     daemon.poll(seen_ms + kMinute);
-    history.restore(daemon.history.save());
+    history = RecordedActivity(daemon.history);
   }
 
   Recheck check() {
@@ -150,7 +150,7 @@ struct Scene {
   RemovalTracker tracker;
   std::vector<detector::SilenceRule> silences;
   config::Overrides overrides;
-  history::History history;
+  RecordedActivity history;
   std::set<BlindSpot> accepted;
   bool loads_topic = true;
 };

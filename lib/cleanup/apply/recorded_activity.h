@@ -1,0 +1,32 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "base/time.h"
+#include "history/history.h"
+
+namespace tidemark::cleanup {
+
+// When the daemon last saw each subscription in use. A broker forgets that when it unloads the topic. Immutable.
+class RecordedActivity {
+ public:
+  RecordedActivity() = default;
+  // Unpacks every topic of `history` once.
+  explicit RecordedActivity(history::History& history);
+
+  // Returns a time on the brokers' clock, or nullopt if the daemon has seen no use.
+  OptionalTime last_use_ms(std::string_view partition, std::string_view subscription) const;
+  // The time of the history's last poll, or 0 if it has none.
+  TimeMs poll_ms() const { return poll_ms_; }
+
+ private:
+  using TimeBySubscription = std::map<std::string, TimeMs, std::less<>>;
+
+  std::map<std::string, TimeBySubscription, std::less<>> by_partition_;
+  TimeMs poll_ms_ = 0;
+};
+
+}  // namespace tidemark::cleanup
