@@ -22,7 +22,12 @@ Result<NamePattern> NamePattern::compile(std::string_view text) {
 }
 
 bool NamePattern::matches_namespace(std::string_view ns) const {
-  return matches(ns) || (std::ranges::count(ns, '/') == 2 && matches(ns.substr(0, ns.rfind('/'))));
+  const auto [whole, two_parts] = namespace_spellings(ns);
+  return matches(whole) || (two_parts != whole && matches(two_parts));
+}
+
+std::array<std::string_view, 2> namespace_spellings(std::string_view ns) {
+  return {ns, std::ranges::count(ns, '/') == 2 ? ns.substr(0, ns.rfind('/')) : ns};
 }
 
 bool NamespaceSelection::contains(std::string_view ns) const {

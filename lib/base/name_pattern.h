@@ -1,6 +1,7 @@
 #pragma once
 // Configured patterns for the names of namespaces, topics and subscriptions. Const functions are thread-safe.
 
+#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -31,6 +32,9 @@ class NamePattern {
   // The pattern compiled as "^(?:text)$". Empty if the text is empty.
   std::optional<Pattern> anchored_;
 };
+
+// Returns the names that NamePattern::matches_namespace() tries. They are equal unless `ns` has three parts.
+std::array<std::string_view, 2> namespace_spellings(std::string_view ns);
 
 // The namespaces to monitor: those that match `include`, or all if it is empty, except those that match `exclude`.
 struct NamespaceSelection {

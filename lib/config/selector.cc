@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -41,11 +42,7 @@ bool Selector::empty() const { return ns.empty() && topic.empty() && subscriptio
 
 bool Selector::matches_topic(std::string_view topic_name) const {
   if (!ns.matches_namespace(model::namespace_of(topic_name))) return false;
-  for (const std::string_view name : {topic_name, model::without_partition(topic_name)}) {
-    if (topic.matches(name)) return true;
-    if (topic.matches(model::without_domain(name))) return true;
-  }
-  return false;
+  return std::ranges::any_of(topic_spellings(topic_name), [&](std::string_view name) { return topic.matches(name); });
 }
 
 bool Selector::matches(std::string_view topic_name, std::string_view subscription_name,
@@ -75,6 +72,11 @@ std::string Selector::text() const {
   if (!subscription.empty()) fields.push_back(fmt::format("subscription='{}'", subscription.text()));
   if (!group.empty()) fields.push_back(fmt::format("group='{}'", group));
   return fmt::to_string(fmt::join(fields, " "));
+}
+
+std::array<std::string_view, 4> topic_spellings(std::string_view topic_name) {
+  const std::string_view whole = model::without_partition(topic_name);
+  return {topic_name, model::without_domain(topic_name), whole, model::without_domain(whole)};
 }
 
 std::string selector_yaml(std::string_view topic_name, std::string_view subscription_name) {

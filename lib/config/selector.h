@@ -2,6 +2,7 @@
 // How the configuration names subscriptions. Silences, overrides and owners all use it. Const functions are
 // thread-safe.
 
+#include <array>
 #include <string>
 #include <string_view>
 
@@ -33,6 +34,9 @@ struct Selector {
   NamePattern subscription = {};
   std::string group = {};  // see model::is_group_named()
 };
+
+// Returns the names against which Selector::topic is matched, for a topic or partition with this full name.
+std::array<std::string_view, 4> topic_spellings(std::string_view topic_name);
 
 // Returns the fields of a YAML flow mapping that select only this subscription, such as
 // "topic: 'shop/eu/orders', subscription: 'audit\.v2'". The names must be valid UTF-8. The result is safe to display.

@@ -6,50 +6,63 @@
 #include <ranges>
 
 #include "config/metadata_keys.h"
+#include "config/selector_index.h"
 
 namespace tidemark::daemon {
 namespace {
 
-bool selects_in_topic(const config::Selector& selector, const results::Evaluation& evaluation, std::string_view name) {
-  if (!selector.matches_topic(name)) return false;
-  if (selector.subscription.empty() && selector.group.empty()) return true;
-  const results::TopicPtr topic = evaluation.find_topic(name);
-  return std::ranges::any_of(topic->cursors, [&](const model::CursorVerdict& verdict) {
-    return selector.matches(name, verdict.cursor, verdict.group);
-  });
+// Returns, for each selector, whether it selects anything. Visits each topic once.
+std::vector<bool> find_matches(const std::vector<const config::Selector*>& selectors,
+                               const results::Evaluation& evaluation) {
+  const config::SelectorIndex index(selectors);
+  const auto names_subscriptions = [](const config::Selector* selector) {
+    return !selector->subscription.empty() || !selector->group.empty();
+  };
+  const bool needs_subscriptions = std::ranges::any_of(selectors, names_subscriptions);
+  std::vector<bool> has_match(selectors.size());
+  const auto visit = [&](std::string_view name, const results::TopicTotals& /*totals*/) {
+    for (const std::size_t i : index.candidates(name, {})) {
+      if (!has_match[i] && !names_subscriptions(selectors[i])) has_match[i] = selectors[i]->matches_topic(name);
+    }
+    if (!needs_subscriptions) return;
+    const results::TopicPtr topic = evaluation.find_topic(name);
+    for (const model::CursorVerdict& verdict : topic->cursors) {
+      for (const std::size_t i : index.candidates(name, verdict.cursor)) {
+        if (!has_match[i]) has_match[i] = selectors[i]->matches(name, verdict.cursor, verdict.group);
+      }
+    }
+  };
+  if (selectors.empty()) return has_match;
+  for (const std::string& ns : std::views::keys(evaluation.namespaces())) evaluation.for_each_topic(ns, visit);
+  return has_match;
 }
 
-// True if the selector matches nothing, although the poll has read a namespace that it could be meant for.
-bool is_unmatched(const config::Selector& selector, const model::Snapshot& snapshot,
-                  const results::Evaluation& evaluation) {
-  bool is_in_scope = snapshot.covers_all_topics();
-  for (const std::string& ns : std::views::keys(evaluation.namespaces())) {
-    if (!selector.may_match_in_namespace(ns)) continue;
-    is_in_scope = true;
-    bool has_match = false;
-    evaluation.for_each_topic(ns, [&](std::string_view name, const results::TopicTotals& /*totals*/) {
-      if (!has_match) has_match = selects_in_topic(selector, evaluation, name);
-    });
-    if (has_match) return false;
-  }
-  return is_in_scope;
+// True if the poll has read a namespace that the selector could be meant for.
+bool is_in_scope(const config::Selector& selector, const model::Snapshot& snapshot,
+                 const results::Evaluation& evaluation) {
+  const auto may_match = [&](const std::string& ns) { return selector.may_match_in_namespace(ns); };
+  return snapshot.covers_all_topics() || std::ranges::any_of(std::views::keys(evaluation.namespaces()), may_match);
 }
 
 }  // namespace
 
 std::vector<std::string> unmatched_selector_warnings(const config::Settings& settings, const model::Snapshot& snapshot,
                                                      const results::Evaluation& evaluation) {
+  std::vector<const config::Selector*> selectors;
+  for (const auto& silence : settings.silences) selectors.push_back(&silence.selector);
+  for (const config::Override& entry : settings.detect.overrides) selectors.push_back(&entry.selector);
+  const std::vector<bool> has_match = find_matches(selectors, evaluation);
+  const std::size_t silences = settings.silences.size();
   std::vector<std::string> warnings;
-  const auto check = [&](std::string_view key, std::size_t index, const config::Selector& selector) {
-    if (!is_unmatched(selector, snapshot, evaluation)) return;
-    warnings.push_back(fmt::format("{}.{} matches nothing in the topics that were read: {}. {}", key, index,
-                                   selector.text(),
+  for (std::size_t i = 0; i < selectors.size(); ++i) {
+    const config::Selector& selector = *selectors[i];
+    if (has_match[i] || !is_in_scope(selector, snapshot, evaluation)) continue;
+    const std::string key =
+        i < silences ? fmt::format("silences.{}", i) : fmt::format("detect.overrides.{}", i - silences);
+    warnings.push_back(fmt::format("{} matches nothing in the topics that were read: {}. {}", key, selector.text(),
                                    selector.group.empty() ? "Check that each regular expression matches a whole name."
                                                           : "Write the group's name as `tidemark scan` prints it."));
-  };
-  for (std::size_t i = 0; i < settings.silences.size(); ++i) check("silences", i, settings.silences[i].selector);
-  const config::Overrides& overrides = settings.detect.overrides;
-  for (std::size_t i = 0; i < overrides.size(); ++i) check("detect.overrides", i, overrides[i].selector);
+  }
   for (std::size_t i = 0; i < settings.owners.size(); ++i) {
     if (!config::has_wildcard_metadata_key(settings.owners[i])) continue;
     warnings.push_back(fmt::format(

@@ -1,6 +1,7 @@
 #include "detector/naming/owner.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "model/consumer_identity.h"
 #include "model/properties.h"
@@ -20,6 +21,12 @@ bool matches_consumer(const NamePattern& pattern, const model::ConsumerIdentity*
 
 }  // namespace
 
+OwnerMatcher::OwnerMatcher(std::vector<config::Owner> rules) : rules_(std::move(rules)) {
+  std::vector<const config::Selector*> selectors;
+  for (const config::Owner& rule : rules_) selectors.push_back(&rule.selector);
+  index_ = config::SelectorIndex(selectors);
+}
+
 std::optional<std::string> OwnerMatcher::find_owner_in_properties(const Properties* subscription,
                                                                   const Properties* ns) {
   for (const auto* properties : {subscription, ns}) {
@@ -33,7 +40,8 @@ std::optional<std::string> OwnerMatcher::find_owner_in_properties(const Properti
 std::optional<std::string> OwnerMatcher::find_owner_by_pattern(std::string_view topic, std::string_view cursor,
                                                                std::string_view group,
                                                                const model::ConsumerIdentity* consumer) const {
-  for (const config::Owner& rule : rules_) {
+  for (const std::size_t position : rules_.empty() ? std::vector<std::size_t>() : index_.candidates(topic, cursor)) {
+    const config::Owner& rule = rules_[position];
     if (rule.selector.matches(topic, cursor, group) && matches_consumer(rule.consumer, consumer)) return rule.owner;
   }
   auto owner = consumer != nullptr ? owner_in_metadata(*consumer) : "";

@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
+#include "config/selector_index.h"
 #include "detector/thresholds.h"
 
 namespace tidemark::detector {
@@ -18,7 +18,7 @@ using Properties = std::map<std::string, std::string>;
 class OwnerMatcher {
  public:
   OwnerMatcher() = default;
-  explicit OwnerMatcher(std::vector<config::Owner> rules) : rules_(std::move(rules)) {}
+  explicit OwnerMatcher(std::vector<config::Owner> rules);
 
   // Returns the first non-empty `owner` property. Either argument may be null.
   static std::optional<std::string> find_owner_in_properties(const Properties* subscription, const Properties* ns);
@@ -31,6 +31,7 @@ class OwnerMatcher {
 
  private:
   std::vector<config::Owner> rules_;
+  config::SelectorIndex index_;
 };
 
 }  // namespace tidemark::detector
