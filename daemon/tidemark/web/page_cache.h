@@ -14,6 +14,7 @@
 #include "daemon/shared/monitor/cluster_monitor.h"
 #include "daemon/tidemark/web/audience.h"
 #include "exporter/cluster_metrics.h"
+#include "http/server/server.h"
 
 namespace tidemark::daemon {
 
@@ -38,6 +39,9 @@ struct Pages {
 
   // Returns the result of one of `clusters` as `audience` may see it. Call on the API thread only.
   const PollResult& result_for(const PublishedCluster& cluster, web::Audience audience) const;
+
+  // The responses to /api/v1/overview that have been built, by result_for(). Use on the API thread only.
+  mutable std::map<const PollResult*, http::ServerResponse> overviews;
 
  private:
   // Made on the first request that needs one. Most daemons only get scrapes from other hosts.

@@ -85,6 +85,13 @@ struct Clusters {
   }
 };
 
+// The overview has no parameters and visits every finding, so it is built only once for each poll.
+http::ServerResponse respond(const Endpoint& endpoint, const Pages& pages, const PollResult& poll, Query& query) {
+  if (endpoint.respond != get_overview || query.error()) return endpoint.respond(poll, query);
+  if (const auto built = pages.overviews.find(&poll); built != pages.overviews.end()) return built->second;
+  return pages.overviews.emplace(&poll, get_overview(poll, query)).first->second;
+}
+
 http::ServerResponse respond_for_cluster(const Endpoint& endpoint, const Clusters& clusters, Audience audience,
                                          Query& query) {
   const auto wanted = query.text("cluster");
@@ -93,7 +100,7 @@ http::ServerResponse respond_for_cluster(const Endpoint& endpoint, const Cluster
   const bool implied = wanted.empty() && names.size() + clusters.polled().size() == 1;
   for (const auto& cluster : clusters.polled()) {
     if (implied || cluster.result.snapshot->cluster == wanted)
-      return endpoint.respond(clusters.pages->result_for(cluster, audience), query);
+      return respond(endpoint, *clusters.pages, clusters.pages->result_for(cluster, audience), query);
     names.push_back(cluster.result.snapshot->cluster);
   }
   // Respond with 503 instead of 404 before the first poll, because a cluster may get its name only from that poll.
