@@ -77,7 +77,8 @@ struct SelfMetrics::Impl {
                                                  "Memory used by the cursor history.");
   Family<Gauge>& untracked =
       register_family(registry, prometheus::BuildGauge(), "tidemark_untracked",
-                      "Topics and subscriptions that are not monitored because memory.max_bytes is reached.");
+                      "Topics and subscriptions that are not monitored because memory.max_bytes is reached. For 24 "
+                      "hours after a start, also the saved histories that did not fit.");
   Family<Gauge>& state_file_write_time =
       register_family(registry, prometheus::BuildGauge(), "tidemark_state_last_write_timestamp_seconds",
                       "Time of the last successful write of the state file.");
@@ -190,6 +191,12 @@ void SelfMetrics::record_state_write_failure(const std::string& cluster) {
 
 void SelfMetrics::record_state_damage(const std::string& cluster, bool is_damaged) {
   impl_->state_file_damaged.Add(cluster_labels(cluster)).Set(is_damaged ? 1 : 0);
+}
+
+void SelfMetrics::record_omitted_histories(const std::string& cluster, std::int64_t count) {
+  auto labels = cluster_labels(cluster);
+  labels.emplace("kind", "histories");
+  impl_->untracked.Add(labels).Set(static_cast<double>(count));
 }
 
 void SelfMetrics::record_config_load(bool succeeded) { impl_->reload_success.Add({}).Set(succeeded ? 1 : 0); }

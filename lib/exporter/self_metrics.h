@@ -52,6 +52,8 @@ class SelfMetrics {
   void record_state_write_failure(const std::string& cluster);
   // Records whether the state file was recently found damaged or unreadable.
   void record_state_damage(const std::string& cluster, bool is_damaged);
+  // Records how many topics of the state file were recently left out for lack of memory.
+  void record_omitted_histories(const std::string& cluster, std::int64_t count);
 
   // Records the result of loading the configuration, at startup and on every reload.
   void record_config_load(bool succeeded);

@@ -65,11 +65,11 @@ OptionalTime end_of_day(const std::string& date) {
   return start + std::chrono::hours{24};
 }
 
+}  // namespace
+
 inventory::MemoryBudget memory_budget_from_settings(const config::Settings& settings) {
   return {static_cast<std::size_t>(settings.memory.max_bytes), settings.clusters.size()};
 }
-
-}  // namespace
 
 detector::Thresholds thresholds_from_settings(const config::Settings& settings) {
   detector::Thresholds limits;

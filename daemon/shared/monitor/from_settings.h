@@ -46,6 +46,7 @@ std::string make_curl_command(const config::Cluster& cluster);
 Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> make_prometheus_history_client(
     boost::asio::any_io_executor io, const config::Restore& restore);
 
+inventory::MemoryBudget memory_budget_from_settings(const config::Settings& settings);
 inventory::Options inventory_options_from_settings(const config::Settings& settings, const config::Cluster& cluster,
                                                    const Connection& connection);
 

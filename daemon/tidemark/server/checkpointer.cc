@@ -10,6 +10,7 @@
 
 #include "base/log.h"
 #include "base/units.h"
+#include "daemon/shared/monitor/from_settings.h"
 #include "history/state_file/state_folder.h"
 
 namespace tidemark::daemon {
@@ -18,7 +19,8 @@ namespace {
 namespace asio = boost::asio;
 
 constexpr Duration kMinIoTimeout{5000};
-// For how long the metrics report a damaged state file. It has been replaced by then, so nothing else ends the alert.
+// For how long the metrics report a damaged or oversized state file. It has been replaced by then, so nothing else ends
+// the alert.
 constexpr Duration kReportDamageFor = std::chrono::hours{24};
 
 bool is_damaged_or_unreadable(const state_file::LoadedState& loaded) {
@@ -41,6 +43,10 @@ void log_restore(const std::string& path, const state_file::LoadedState& loaded,
                                       describe_snapshot(path, *loaded.snapshot, now), problem));
   } else if (is_damaged_or_unreadable(loaded)) {
     log::warning("state", "Cannot read the state file; starting without history. " + problem);
+  } else if (loaded.snapshot && loaded.snapshot->omitted > 0) {
+    log::warning("state",
+                 fmt::format("Restored only the history that fits in memory.max_bytes. {} omitted={} backup={}",
+                             describe_snapshot(path, *loaded.snapshot, now), loaded.snapshot->omitted, backup));
   } else if (loaded.snapshot) {
     log::info("state", fmt::format("Restored history. {} clean_shutdown={}",
                                    describe_snapshot(path, *loaded.snapshot, now), !loaded.follows_crash));
@@ -58,7 +64,9 @@ void log_restore(const std::string& path, const state_file::LoadedState& loaded,
 Checkpointer::Checkpointer(ServiceContext& context, const config::Settings& settings, const std::string& cluster,
                            bool named)
     : context_(context),
-      file_({.path = context.state_folder->cluster_file_path(cluster), .max_bytes = settings.memory.max_bytes / 2}),
+      file_({.path = context.state_folder->cluster_file_path(cluster),
+             .max_bytes = settings.memory.max_bytes / 2,
+             .max_restored_bytes = memory_budget_from_settings(settings).max_topic_bytes()}),
       has_configured_name_(named),
       poll_interval_(settings.poll.interval),
       io_timeout_(std::max(settings.poll.interval, kMinIoTimeout)),
@@ -84,6 +92,8 @@ asio::awaitable<void> Checkpointer::read(Self self) {
   log_restore(self->file_.path(), loaded, other_file, self->context_.clock.now());
   if (loaded.snapshot) self->damage_found_ms_ = loaded.snapshot->damage_found_ms;
   if (is_damaged_or_unreadable(loaded)) self->damage_found_ms_ = self->context_.clock.now();
+  if (loaded.snapshot) self->omitted_histories_ = loaded.snapshot->omitted;
+  self->read_ms_ = self->context_.clock.now();
   if (loaded.snapshot) self->pending_state_ = std::move(loaded);
 }
 
@@ -107,6 +117,8 @@ asio::awaitable<void> Checkpointer::save(ClusterMonitor* monitor, TimeMs at) {
   const TimeMs now = context_.clock.steady();
   const bool has_recent_damage = is_within(kReportDamageFor, damage_found_ms_, context_.clock.now());
   context_.metrics.record_state_damage(monitor->name(), has_recent_damage);
+  const bool was_read_recently = is_within(kReportDamageFor, read_ms_, context_.clock.now());
+  context_.metrics.record_omitted_histories(monitor->name(), was_read_recently ? omitted_histories_ : 0);
 
   if (write_started_ms_ && now - *write_started_ms_ >= io_timeout_.count()) report_hung_disk();
   if (is_disk_hung_) {

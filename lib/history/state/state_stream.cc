@@ -3,6 +3,7 @@
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <utility>
@@ -19,6 +20,8 @@ namespace protobuf_io = google::protobuf::io;
 constexpr std::uint32_t kWireTypeBits = 3;
 constexpr std::uint32_t kWireTypeMask = 7;
 constexpr std::uint32_t kLengthDelimited = 2;
+// A parsed field takes about this many times its size in the stream.
+constexpr std::size_t kUnpackedPerByte = 8;
 
 // Appends the field `number`, whose value is the serialized `message`.
 void append_message_field(int number, std::string_view message, std::string& out) {
@@ -57,7 +60,9 @@ class SourceAdapter final : public protobuf_io::CopyingInputStream {
 // Builds a snapshot from the fields of a StateFile message. Each function returns false if its field is malformed.
 class SnapshotBuilder {
  public:
-  explicit SnapshotBuilder(const TopicFilter& wanted) : wanted_(wanted) {}
+  SnapshotBuilder(const TopicFilter& wanted, std::size_t max_bytes) : wanted_(wanted), free_bytes_(max_bytes) {}
+
+  void omit() { ++snapshot_.omitted; }
 
   bool add_field(int number, const std::string& bytes) {
     if (!has_header_) return number == state::StateFile::kHeaderFieldNumber && add_header(bytes);
@@ -103,11 +108,20 @@ class SnapshotBuilder {
     for (std::size_t i = 1; i < topic_.cursors.size(); ++i) {
       if (topic_.cursors[i - 1].first >= topic_.cursors[i].first) return false;
     }
-    topics.push_back({name, PackedHistory(topic_)});
+    PackedHistory packed(topic_);
+    constexpr std::size_t kBytesPerEntry = 200;  // in the list of topics, and later in a map
+    const std::size_t needed = kBytesPerEntry + name.size() + packed.bytes();
+    if (needed > free_bytes_) {
+      omit();
+      return true;
+    }
+    free_bytes_ -= needed;
+    topics.push_back({name, std::move(packed)});
     return true;
   }
 
   const TopicFilter& wanted_;
+  std::size_t free_bytes_;
   StateSnapshot snapshot_;
   bool has_header_ = false;
   // Reused for each field.
@@ -148,11 +162,13 @@ void write_state_stream(const StateSnapshot& snapshot, const ByteSink& sink) {
   }
 }
 
-std::optional<StateSnapshot> read_state_stream(const ByteSource& source, const TopicFilter& wanted) {
+std::optional<StateSnapshot> read_state_stream(const ByteSource& source, const TopicFilter& wanted,
+                                               std::size_t max_bytes) {
   constexpr int kBufferBytes = 128 << 10;
+  constexpr std::size_t kSmallFieldBytes = 1 << 20;  // read under any limit
   SourceAdapter adapter(source);
   protobuf_io::CopyingInputStreamAdaptor stream(&adapter, kBufferBytes);
-  SnapshotBuilder builder(wanted);
+  SnapshotBuilder builder(wanted, max_bytes);
   std::string bytes;
   while (true) {
     // A CodedInputStream reads at most 2 GB, so each field gets its own.
@@ -161,7 +177,13 @@ std::optional<StateSnapshot> read_state_stream(const ByteSource& source, const T
     if (tag == 0 && input.ConsumedEntireMessage()) break;
     if ((tag & kWireTypeMask) != kLengthDelimited) return std::nullopt;
     int size = 0;
-    if (!input.ReadVarintSizeAsInt(&size) || !input.ReadString(&bytes, size)) return std::nullopt;
+    if (!input.ReadVarintSizeAsInt(&size)) return std::nullopt;
+    if (static_cast<std::size_t>(size) > std::max(max_bytes / kUnpackedPerByte, kSmallFieldBytes)) {
+      if (!input.Skip(size)) return std::nullopt;
+      builder.omit();
+      continue;
+    }
+    if (!input.ReadString(&bytes, size)) return std::nullopt;
     if (!builder.add_field(static_cast<int>(tag >> kWireTypeBits), bytes)) return std::nullopt;
   }
   return std::move(builder).finish();

@@ -2,6 +2,7 @@
 // Writes and reads the StateFile message of state.proto, one topic or series at a time. Performs no I/O. Thread-safe.
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <span>
@@ -20,6 +21,7 @@ struct StateSnapshot {
   std::string cluster = {};      // the pulsar_cluster label
   std::string version = {};      // the version of Tidemark, for diagnostics
   OptionalTime damage_found_ms;  // when a start last found the file damaged or unreadable
+  std::int64_t omitted = 0;      // the topics that did not fit when it was read; not written to the file
 };
 
 // Receives the next bytes of the message. Returns false to stop.
@@ -32,7 +34,9 @@ using TopicFilter = std::function<bool(std::string_view topic)>;
 void write_state_stream(const StateSnapshot& snapshot, const ByteSink& sink);
 
 // Reads `source` to its end. Returns nullopt if the message is malformed. Unknown fields are dropped. Time series are
-// skipped if a topic filter is given, because they aggregate over topics.
-std::optional<StateSnapshot> read_state_stream(const ByteSource& source, const TopicFilter& wanted = {});
+// skipped if a topic filter is given, because they aggregate over topics. Omits the topics that do not fit in
+// `max_bytes` of memory, and any field that is too large to parse there.
+std::optional<StateSnapshot> read_state_stream(const ByteSource& source, const TopicFilter& wanted = {},
+                                               std::size_t max_bytes = SIZE_MAX);
 
 }  // namespace tidemark::history

@@ -132,10 +132,10 @@ Result<void> write_snapshot(int file, const history::StateSnapshot& snapshot, st
   return compressor.finish();
 }
 
-Result<history::StateSnapshot> read_snapshot(int file, const history::TopicFilter& wanted) {
+Result<history::StateSnapshot> read_snapshot(int file, const history::TopicFilter& wanted, std::size_t max_bytes) {
   Decompressor decompressor(file);
   const auto source = [&](std::span<char> buffer) { return decompressor.read(buffer); };
-  std::optional<history::StateSnapshot> snapshot = history::read_state_stream(source, wanted);
+  std::optional<history::StateSnapshot> snapshot = history::read_state_stream(source, wanted, max_bytes);
   if (decompressor.error()) return *decompressor.error();
   if (!snapshot) return damaged_error();
   return std::move(*snapshot);

@@ -13,8 +13,8 @@ namespace tidemark::state_file {
 // `max_bytes`.
 Result<void> write_snapshot(int file, const history::StateSnapshot& snapshot, std::int64_t max_bytes);
 
-// Reads the whole file. Returns kIo, or kMalformed if it is damaged. See read_state_stream() for `wanted`.
-Result<history::StateSnapshot> read_snapshot(int file, const history::TopicFilter& wanted);
+// Reads the whole file. Returns kIo, or kMalformed if it is damaged. See read_state_stream() for the other arguments.
+Result<history::StateSnapshot> read_snapshot(int file, const history::TopicFilter& wanted, std::size_t max_bytes);
 
 // Returns kIo with the message "PROBLEM: " and the description of `errno`.
 Error errno_error(const char* problem);

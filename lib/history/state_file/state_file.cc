@@ -55,7 +55,7 @@ bool sync_parent_directory(const std::string& path) {
 }
 
 // Reads one snapshot, without a fallback.
-LoadedState read_one_file(const std::string& path, const history::TopicFilter& wanted) {
+LoadedState read_one_file(const std::string& path, const history::TopicFilter& wanted, std::size_t max_bytes) {
   LoadedState loaded;
   const auto fail = [&](Problem problem, const Error& error) {
     loaded.problem = problem;
@@ -64,7 +64,7 @@ LoadedState read_one_file(const std::string& path, const history::TopicFilter& w
   const FileDescriptor file(open_for_reading(path));
   if (file.get() < 0) {
     if (errno != ENOENT) fail(Problem::kUnreadable, errno_error("cannot be read"));
-  } else if (Result<history::StateSnapshot> snapshot = read_snapshot(file.get(), wanted)) {
+  } else if (Result<history::StateSnapshot> snapshot = read_snapshot(file.get(), wanted, max_bytes)) {
     loaded.snapshot = std::move(*snapshot);
   } else {
     fail(snapshot.error().code() == Errc::kIo ? Problem::kUnreadable : Problem::kDamaged, snapshot.error());
@@ -74,11 +74,12 @@ LoadedState read_one_file(const std::string& path, const history::TopicFilter& w
 
 // Reads the latest snapshot, or else the previous one. `has_crashed` is true if polls after the latest one may be lost.
 // There is no fallback for a missing file, so that deleting it resets the history.
-LoadedState read_with_fallback(const std::string& path, const history::TopicFilter& wanted, bool has_crashed) {
-  LoadedState loaded = read_one_file(path, wanted);
+LoadedState read_with_fallback(const std::string& path, const history::TopicFilter& wanted, std::size_t max_bytes,
+                               bool has_crashed) {
+  LoadedState loaded = read_one_file(path, wanted, max_bytes);
   loaded.follows_crash = has_crashed;
   if (loaded.problem != Problem::kNone) {
-    loaded.snapshot = read_one_file(previous_path(path), wanted).snapshot;
+    loaded.snapshot = read_one_file(previous_path(path), wanted, max_bytes).snapshot;
     loaded.follows_crash = true;
   }
   return loaded;
@@ -102,7 +103,7 @@ const char* backup_reason_for(Problem problem) {
 LoadedState read_state_file(const std::string& path, const history::TopicFilter& wanted) {
   // The snapshot of a running daemon lacks its latest polls, just as after a crash.
   const bool has_shut_down = ::access(clean_marker_path(path).c_str(), F_OK) == 0;
-  return read_with_fallback(path, wanted, /*has_crashed=*/!has_shut_down);
+  return read_with_fallback(path, wanted, SIZE_MAX, /*has_crashed=*/!has_shut_down);
 }
 
 // The size is used instead of a measured time, which would vary with the load on the machine.
@@ -124,9 +125,12 @@ void StateFile::close() {
 LoadedState StateFile::load() {
   // Remove the marker before the first poll, because a crash may come before the first write.
   const bool has_shut_down = ::unlink(clean_marker_path(path()).c_str()) == 0 && sync_parent_directory(path());
-  LoadedState loaded = read_with_fallback(path(), {}, /*has_crashed=*/!has_shut_down);
+  LoadedState loaded = read_with_fallback(path(), {}, options_.max_restored_bytes, /*has_crashed=*/!has_shut_down);
   if (loaded.problem != Problem::kNone) {
     backup_reason_ = backup_reason_for(loaded.problem);
+    loaded.backup_path = link_or_rename_to_backup();
+  } else if (loaded.snapshot && loaded.snapshot->omitted > 0) {
+    backup_reason_ = "oversized";
     loaded.backup_path = link_or_rename_to_backup();
   } else if (loaded.snapshot) {
     backup_reason_.clear();

@@ -30,7 +30,7 @@ struct LoadedState {
   bool follows_crash = false;
   Problem problem = Problem::kNone;
   std::string error;        // describes the problem, and names the file
-  std::string backup_path;  // where StateFile::load() has kept the file that had a problem; empty if that failed
+  std::string backup_path;  // where StateFile::load() has kept the file aside; empty if it has not
 };
 
 // Reads the state file at `path` without changing anything, so its daemon may be running. See read_state_stream() for
@@ -48,7 +48,8 @@ class StateFile {
  public:
   struct Options {
     std::string path;
-    std::int64_t max_bytes = 0;
+    std::int64_t max_bytes = 0;                 // of the file
+    std::size_t max_restored_bytes = SIZE_MAX;  // of the topics in memory
   };
 
   explicit StateFile(Options options) : options_(std::move(options)) {}
@@ -56,7 +57,8 @@ class StateFile {
   StateFile(const StateFile&) = delete;
   StateFile& operator=(const StateFile&) = delete;
 
-  // Reads the file, and backs it up if it has a problem. Call once, before the first write().
+  // Reads the file, and backs it up if it has a problem or a part of it does not fit in memory. Call once, before the
+  // first write().
   LoadedState load();
 
   // Replaces the file. No earlier snapshot with erased data about consumers is kept. Returns kIo if the disk

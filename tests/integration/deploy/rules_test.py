@@ -650,6 +650,13 @@ SCENARIOS = {
             ]
         ],
     ),
+    "oversized state": (
+        "TidemarkLimitReached",
+        CLUSTER | {"kind": "histories"},
+        [15, 71],
+        [14, 100],
+        [series("tidemark_untracked", with_gaps(7) + " 0x30", kind="histories")],
+    ),
     "memory limit": (
         "TidemarkLimitReached",
         CLUSTER | {"kind": "topics"},
@@ -949,6 +956,12 @@ def test_disk_page_keeps_its_text_while_the_daemon_restarts(tmp_path):
             "memory limit",
             0,
             "Tidemark does not monitor 7 topics in cluster prod. Raise memory.max_bytes.",
+        ),
+        (
+            "TidemarkLimitReached",
+            "oversized state",
+            0,
+            "Tidemark could not restore 7 saved histories of cluster prod. Raise memory.max_bytes.",
         ),
         (
             "TidemarkLimitReached",

@@ -131,6 +131,25 @@ TEST_CASE("a damaged file is kept aside, and never becomes the fallback") {
   CHECK(saved_poll_ms(recorded.path + ".previous") == recorded.previous.poll_ms);
 }
 
+TEST_CASE("a file that does not fit in memory is restored in part, and kept aside unchanged") {
+  const Recorded recorded;
+  const std::string original = bytes_of(recorded.path);
+  auto limited = options(recorded.path);
+  limited.max_restored_bytes = 1000 + recorded.latest.history.topics.front().history.bytes();
+  StateFile file(limited);
+  const LoadedState loaded = file.load();
+  REQUIRE(loaded.snapshot);
+  CHECK(loaded.problem == Problem::kNone);
+  CHECK(loaded.snapshot->omitted > 0);
+  CHECK(loaded.snapshot->history.topics.at(0).name == recorded.latest.history.topics.front().name);
+  CHECK(std::ssize(loaded.snapshot->history.topics) + loaded.snapshot->omitted ==
+        std::ssize(recorded.latest.history.topics));
+
+  REQUIRE(file.write(*loaded.snapshot).has_value());
+  CHECK(loaded.backup_path.starts_with(recorded.path + ".oversized-20"));
+  CHECK(bytes_of(loaded.backup_path) == original);
+}
+
 TEST_CASE("deleting the state file resets the history") {
   const Recorded recorded;
   fs::remove(recorded.path);
