@@ -271,8 +271,7 @@ config::Bookies read_bookies(YamlMapReader fields) {
 }
 
 Plan read_plan(const YamlValue& document) {
-  if (std::ranges::count(document.items, "tidemark_plan", &YamlValue::text) == 0)
-    reject(document, "this is not a Tidemark plan, or it was not written with --format yaml");
+  if (std::ranges::count(document.items, "tidemark_plan", &YamlValue::text) == 0) reject(document, kNotAPlanError);
   YamlMapReader fields(document);
   if (fields.required("tidemark_plan", parse_non_negative_count) != 3)
     reject(document, "the plan was written by another version of Tidemark");

@@ -1,5 +1,6 @@
 #include "cleanup/yaml_tree.h"
 
+#include <yaml-cpp/depthguard.h>
 #include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/exceptions.h>
 #include <yaml-cpp/parser.h>
@@ -37,6 +38,7 @@ class YamlTreeBuilder final : public YAML::EventHandler {
   }
   void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
                        YAML::EmitterStyle::value) override {
+    if (open_.size() == 1) throw YAML::Exception(mark, kNotAPlanError);  // without reading a long list to its end
     open_.push_back({{Kind::kList, mark}, anchor});
   }
   void OnMapStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
@@ -77,7 +79,11 @@ class YamlTreeBuilder final : public YAML::EventHandler {
 YamlValue parse_yaml(const std::string& text) {
   std::istringstream input(text);
   YamlTreeBuilder builder;
-  YAML::Parser(input).HandleNextDocument(builder);
+  try {
+    YAML::Parser(input).HandleNextDocument(builder);
+  } catch (const YAML::DeepRecursion& error) {
+    throw YAML::Exception(error.mark, "the values are nested too deeply");
+  }
   return builder.release();
 }
 

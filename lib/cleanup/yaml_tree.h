@@ -18,8 +18,10 @@ struct YamlValue {
   std::vector<YamlValue> items = {};  // in a map, keys and values alternate
 };
 
-// Parses the first document in `text`. Throws YAML::Exception for a syntax error, and for aliases that are nested
-// collections or expand to over 64 MiB. Thread-safe.
+inline constexpr const char* kNotAPlanError = "this is not a Tidemark plan, or it was not written with --format yaml";
+
+// Parses the first document in `text`. Throws YAML::Exception for a syntax error, for a document that is a list, and
+// for aliases that are nested collections or expand to over 64 MiB. Thread-safe.
 YamlValue parse_yaml(const std::string& text);
 
 }  // namespace tidemark::cleanup

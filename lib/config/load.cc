@@ -2,6 +2,7 @@
 #include "config/load.h"
 
 #include <fmt/format.h>
+#include <yaml-cpp/depthguard.h>
 #include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/yaml.h>
 
@@ -13,6 +14,7 @@
 #include <memory>
 #include <sstream>
 #include <system_error>
+#include <utility>
 #include <vector>
 
 #include "base/formats/text/yaml_merge_key.h"
@@ -22,6 +24,8 @@
 
 namespace tidemark::config {
 namespace {
+
+constexpr std::size_t kMaxFileBytes = 1 << 20;
 
 // Identifies a configuration key or section by its path, such as "clusters[].url", and the list index for each "[]".
 struct Location {
@@ -113,6 +117,7 @@ class YamlSettingsReader {
     }
     std::size_t number = 0;
     for (const auto& entry : node) {
+      if (error_count_ >= ValidationErrors::kMaxCounted) return;
       const auto inner = location.entry(number++);
       const auto values = values_read_;
       const auto error_count = error_count_;
@@ -171,20 +176,50 @@ class YamlSettingsReader {
   ValidationErrors& errors_;
 };
 
-// Records the start position of each YAML document.
+// Records the start position of each YAML document. Throws YAML::Exception if the aliases stand for more text than a
+// file may have.
 class DocumentStarts : public YAML::EventHandler {
  public:
   std::vector<YAML::Mark> marks;
 
   void OnDocumentStart(const YAML::Mark& mark) override { marks.push_back(mark); }
   void OnDocumentEnd() override {}
-  void OnNull(const YAML::Mark&, YAML::anchor_t) override {}
-  void OnAlias(const YAML::Mark&, YAML::anchor_t) override {}
-  void OnScalar(const YAML::Mark&, const std::string&, YAML::anchor_t, const std::string&) override {}
-  void OnSequenceStart(const YAML::Mark&, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {}
-  void OnSequenceEnd() override {}
-  void OnMapStart(const YAML::Mark&, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {}
-  void OnMapEnd() override {}
+  void OnNull(const YAML::Mark&, YAML::anchor_t anchor) override { add_leaf(anchor, 0); }
+  void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    bytes_ += anchored_bytes_[anchor];
+    alias_bytes_ += anchored_bytes_[anchor];
+    if (alias_bytes_ > kMaxFileBytes) throw YAML::Exception(mark, "the aliases expand to more than 1 MiB");
+  }
+  void OnScalar(const YAML::Mark&, const std::string&, YAML::anchor_t anchor, const std::string& value) override {
+    add_leaf(anchor, value.size());
+  }
+  void OnSequenceStart(const YAML::Mark&, const std::string&, YAML::anchor_t anchor,
+                       YAML::EmitterStyle::value) override {
+    open(anchor);
+  }
+  void OnSequenceEnd() override { close(); }
+  void OnMapStart(const YAML::Mark&, const std::string&, YAML::anchor_t anchor, YAML::EmitterStyle::value) override {
+    open(anchor);
+  }
+  void OnMapEnd() override { close(); }
+
+ private:
+  // Counts one byte for each node, so that empty nodes count too.
+  void open(YAML::anchor_t anchor) { open_.emplace_back(anchor, bytes_++); }
+  void close() {
+    anchored_bytes_[open_.back().first] = bytes_ - open_.back().second;
+    open_.pop_back();
+  }
+  void add_leaf(YAML::anchor_t anchor, std::size_t length) {
+    open(anchor);
+    bytes_ += length;
+    close();
+  }
+
+  std::vector<std::pair<YAML::anchor_t, std::size_t>> open_;  // the nodes that have not ended, with their first byte
+  std::map<YAML::anchor_t, std::size_t> anchored_bytes_;
+  std::size_t bytes_ = 0;  // of the document so far, with its aliases expanded
+  std::size_t alias_bytes_ = 0;
 };
 
 // Returns where the first two YAML documents in `text` start. Avoids YAML::LoadAll(), which loops forever in yaml-cpp
@@ -229,6 +264,8 @@ Result<Settings> read_yaml(const std::string& text, const std::string& name, Val
                           "the configuration is empty; start with clusters: [{url: http://HOST:8080}]");
     }
     return reader.read_document(document);
+  } catch (const YAML::DeepRecursion& failure) {
+    return reader.error(failure.mark, "invalid YAML: the values are nested too deeply");
   } catch (const YAML::Exception& failure) {
     const auto tab = find_indentation_tab(text);
     if (!tab.is_null()) return reader.error(tab, "invalid YAML: indent with spaces, not tabs");
@@ -256,8 +293,6 @@ std::string find_key_line_and_column(const std::string& text, const std::string&
     return {};
   }
 }
-
-constexpr std::size_t kMaxFileBytes = 1 << 20;
 
 Error read_error_from_errno(const std::string& path) {
   const auto why = std::generic_category().message(errno);

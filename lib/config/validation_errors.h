@@ -14,6 +14,9 @@ namespace tidemark::config {
 
 class ValidationErrors {
  public:
+  // A reader may stop after so many errors.
+  static constexpr std::size_t kMaxCounted = 100;
+
   // Records an error. `key`, e.g. "clusters.0.url", marks that key and everything under it as invalid.
   void add(Error error, std::string key = {}) {
     recorded_errors_.push_back(std::move(error));
@@ -36,7 +39,9 @@ class ValidationErrors {
     for (std::size_t i = 0; i < std::min(recorded_errors_.size(), kMaxShown); ++i) {
       text += fmt::format("{}{}", i > 0 ? "\n" : "", recorded_errors_[i].text());
     }
-    if (recorded_errors_.size() > kMaxShown) text += fmt::format("\nand {} more", recorded_errors_.size() - kMaxShown);
+    const char* at_least = recorded_errors_.size() >= kMaxCounted ? "at least " : "";
+    if (recorded_errors_.size() > kMaxShown)
+      text += fmt::format("\nand {}{} more", at_least, recorded_errors_.size() - kMaxShown);
     return {Errc::kConfig, text};
   }
 

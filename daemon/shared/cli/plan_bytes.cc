@@ -8,11 +8,10 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 #include <string_view>
 #include <system_error>
 #include <tuple>
-#include <utility>
+#include <vector>
 
 namespace tidemark::daemon {
 namespace {
@@ -32,11 +31,23 @@ bool fill_replacement(int file, std::string_view bytes, const struct stat& origi
 }  // namespace
 
 Result<std::string> read_plan_bytes(const std::string& path) {
-  const std::ifstream file(path, std::ios::binary);
-  if (!file) return Error{Errc::kIo, path + ": cannot be read: " + std::generic_category().message(errno)};
-  std::ostringstream bytes;
-  bytes << file.rdbuf();
-  return std::move(bytes).str();
+  constexpr std::size_t kMaxPlanBytes = std::size_t{1} << 30;  // about two million subscriptions
+  const auto failure = [&] {
+    return Error{Errc::kIo, path + ": cannot be read: " + std::generic_category().message(errno)};
+  };
+  std::ifstream file(path, std::ios::binary);
+  if (!file) return failure();
+  std::string bytes;
+  std::vector<char> piece(std::size_t{1} << 16);
+  while (file) {
+    file.read(piece.data(), std::ssize(piece));
+    if (file.bad()) return failure();
+    const auto size = static_cast<std::size_t>(file.gcount());
+    if (bytes.size() + size > kMaxPlanBytes)
+      return Error{Errc::kConfig, path + ": the plan exceeds 1 GiB; write one plan per tenant with --tenant"};
+    bytes.append(piece.data(), size);
+  }
+  return bytes;
 }
 
 Result<void> rewrite_plan_bytes(const std::string& path, const std::string& bytes) {

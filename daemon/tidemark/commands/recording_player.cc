@@ -16,6 +16,8 @@
 namespace tidemark::daemon {
 namespace {
 
+constexpr std::int64_t kMaxDamageNotes = 20;
+
 // Groups recorded responses into polls by timestamp, and evaluates each poll.
 class Player {
  public:
@@ -70,14 +72,16 @@ class Player {
     return true;
   }
 
-  // Prints the message, and marks the replay result as damaged.
+  // Marks the replay result as damaged, and prints the message unless too many came before it.
   void report_damage(const std::string& message) {
-    print_note(message);
+    if (++damage_count_ <= kMaxDamageNotes) print_note(message);
     result_.damaged = true;
   }
 
   Result<ReplayResult> finish() {
     end_poll();
+    if (damage_count_ > kMaxDamageNotes)
+      print_note(fmt::format("{} more parts of the recording are damaged", damage_count_ - kMaxDamageNotes));
     if (!current_poll_ms_) return no_polls_error();
     if (result_.evaluation.coverage.listed == 0 && options_.filter.has_place()) {
       const auto* text = ": no recorded topic matches --tenant, --namespace or --topic";
@@ -132,6 +136,7 @@ class Player {
   OptionalTime first_poll_ms_;
   OptionalTime current_poll_ms_;
   ReplayResult result_;
+  std::int64_t damage_count_ = 0;
   bool has_cluster_data_ = false;
   bool has_successful_response_ = false;
   std::optional<std::string> first_http_error_;

@@ -2,11 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <array>
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <limits>
 #include <map>
+#include <new>
 #include <optional>
 #include <system_error>
 #include <utility>
@@ -57,6 +59,30 @@ std::string body_to_record(const model::Exchange& exchange) {
   if (exchange.body.empty()) return R"("")";
   auto known = scrub(pulsar::parse_path(exchange.path).endpoint, exchange.body);
   return known ? std::move(*known) : formats::quote_json(kMalformedBodyPlaceholder);
+}
+
+constexpr std::size_t kMaxHeadBytes = std::size_t{64} << 10;
+// The longest line is the stats of one broker, with about 1 kB per topic.
+constexpr std::size_t kMaxLineBytes = std::size_t{2} << 30;
+
+// Reads the next line, or a part that exceeds `max_bytes`. Returns false at the end of the file. Unlike std::getline(),
+// it tells a failure from the end.
+Result<bool> read_line(std::istream& file, std::size_t max_bytes, std::string& line) try {
+  line.clear();
+  std::array<char, 4096> piece{};
+  while (line.size() <= max_bytes) {
+    file.getline(piece.data(), piece.size());
+    if (file.bad()) return Error{Errc::kIo, "cannot be read: " + std::generic_category().message(errno)};
+    const bool has_newline = file.good();
+    line.append(piece.data(), static_cast<std::size_t>(file.gcount() - (has_newline ? 1 : 0)));
+    if (has_newline) return true;
+    if (file.eof()) return !line.empty();
+    file.clear();
+  }
+  return true;
+} catch (const std::bad_alloc&) {
+  line = std::string();
+  return Error{Errc::kIo, "the line does not fit in memory; replay the recording with more memory"};
 }
 
 }  // namespace
@@ -184,8 +210,16 @@ Result<void> RecordingReader::read_file(const std::string& path,
   std::int64_t number = 0;
   bool has_header = false;
   TimeMs newest = 0;
-  while (std::getline(file, line)) {
+  while (true) {
     ++number;
+    const Result<bool> has_line = read_line(file, has_header ? kMaxLineBytes : kMaxHeadBytes, line);
+    if (!has_line) return has_line.error().at(fmt::format("{}:{}", path, number));
+    if (!*has_line) break;
+    if (line.size() > kMaxLineBytes) {
+      return Error{Errc::kMalformed, fmt::format("{}:{}: the line exceeds 2 GiB; record fewer topics, for example with "
+                                                 "--tenant",
+                                                 path, number)};
+    }
     if (line.ends_with('\r')) line.pop_back();
     if (line.empty()) continue;
     if (!has_header) {
