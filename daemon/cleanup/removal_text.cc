@@ -110,13 +110,11 @@ std::string outcome_line(const cleanup::PlannedRemoval& removal, const cleanup::
 
 std::string outcome_totals(const cleanup::ExecuteSummary& summary, std::size_t total, std::size_t declined,
                            RemovalStage stage) {
-  std::string text =
-      fmt::format("{}{} of {} {}, {} skipped, {} already gone, {} failed", summary.partly_checked > 0 ? "At most " : "",
-                  summary.removed, total, stage == RemovalStage::kApplied ? "removed" : "to be removed",
-                  summary.skipped, summary.gone, summary.failed);
-  if (const std::size_t unapproved = summary.waiting.subscriptions + declined; unapproved > 0)
-    text += fmt::format(", {} not approved", unapproved);
-  return text;
+  const std::size_t unapproved = summary.waiting.subscriptions + declined;
+  return fmt::format("{} of {} {}{}, {} skipped, {} already gone, {} failed", summary.removed, total,
+                     stage == RemovalStage::kApplied ? "removed" : "to be removed",
+                     unapproved > 0 ? fmt::format(", {} not approved", unapproved) : "", summary.skipped, summary.gone,
+                     summary.failed);
 }
 
 std::vector<std::string> dry_run_notes(const cleanup::Plan& plan, const Outcomes& outcomes,

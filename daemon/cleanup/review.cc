@@ -138,9 +138,7 @@ class Review {
     const auto count = asks_about_groups_ ? plan_.groups.size() : 0;
     std::size_t index = 0;
     if (count > 0) {
-      print_dialog_text(
-          "Nothing is removed until you confirm at the end. 'keep' is saved in the plan; other answers apply to this "
-          "run only.");
+      print_dialog_text("Nothing is removed until you confirm at the end.");
       print_dialog_text(std::string(cleanup::kGeneralCaution));
       index = next_unanswered(0);
     }
@@ -237,7 +235,8 @@ class Review {
           "Type 'list' to see {}.{}", counted(group.members.size() - max_rows, "more member"),
           cleanup::may_have_lookalikes(group) ? " One of them may be a look-alike whose name a person chose." : ""));
     if (group.members.size() > 1 && !std::exchange(has_explained_keep_, true))
-      print_dialog_text("To keep single members, type 'keep' and their numbers, such as 'keep 2'.");
+      print_dialog_text(
+          "To keep single members, type 'keep' and their numbers, such as 'keep 2'. The plan remembers that.");
   }
 
   Result<void> show_group(std::size_t index) {

@@ -151,13 +151,13 @@ bool has_essential_step(const model::Finding& finding, const std::vector<Action>
 }
 
 std::vector<Warning> other_warnings(const Situation& situation, const std::vector<Action>& actions) {
-  std::map<std::tuple<std::string_view, model::Severity, model::FindingCause>, Warning> similar;
+  std::map<std::tuple<std::string_view, model::Severity, model::FindingCause, bool>, Warning> similar;
   for (const model::Finding& finding : situation.listed().findings) {
     if (finding.severity == model::Severity::kInfo) continue;
     // The table of subscriptions shows the states, but does not say that one is critical.
     if (finding.is_state() && finding.severity != model::Severity::kCritical) continue;
     if (is_in_headline(situation, finding) || has_essential_step(finding, actions)) continue;
-    Warning& warning = similar[{finding.rule_name(), finding.severity, finding.cause}];
+    Warning& warning = similar[{finding.rule_name(), finding.severity, finding.cause, finding.has_stopped}];
     if (warning.largest != nullptr) ++warning.others;
     if (warning.largest == nullptr || is_listed_before(finding, *warning.largest)) warning.largest = &finding;
   }
@@ -202,6 +202,7 @@ bool is_listed_before(const model::Finding& a, const model::Finding& b) {
   const bool a_is_bookie = a.level == model::Level::kBookie;
   const bool b_is_bookie = b.level == model::Level::kBookie;
   if (a_is_bookie != b_is_bookie) return a_is_bookie;
+  if (a.has_stopped != b.has_stopped) return b.has_stopped;
   if (a.bytes != b.bytes) return a.bytes > b.bytes;
   return a.usage_percent > b.usage_percent;
 }

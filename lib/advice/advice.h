@@ -14,7 +14,7 @@
 
 namespace tidemark::advice {
 
-// Findings with the same rule, severity and cause.
+// Findings with the same rule, severity and cause, of which all or none have stopped.
 struct Warning {
   // Returns what the findings are about, such as "shop/orders/paid (and 2 similar)".
   std::string subject() const;

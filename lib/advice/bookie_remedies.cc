@@ -57,7 +57,8 @@ Remedy compact_bookies(const Situation& situation, const Usage& row) {
   }
   const Command command = situation.invocation.compact(DryRun::kNo);
   if (was_skipped)
-    return {"Compact the bookies; that may free little, because deleted and live data share the same files.", command};
+    return {"Compact the bookies. That may free little, because they skip files that are mostly still in use.",
+            command};
   if (!is_measured)
     return {"Compact the bookies, because the data that is in no topic may be ledgers that Pulsar has deleted.",
             command, Effect::kReleases};

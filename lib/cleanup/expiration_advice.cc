@@ -62,7 +62,7 @@ std::string expiration_advice(const std::string& ns, const model::Snapshot& snap
     if (may_have_to_stay(*cursor, evaluation, silences, options)) return {};
   }
   return fmt::format(
-      "To enable expiration, replace MINUTES with a time that is longer than that pause:\n"
+      "Then set an expiration time that is longer than every pause:\n"
       "  pulsar-admin namespaces set-subscription-expiration-time -t MINUTES {}\n",
       formats::quote_for_shell(ns));
 }

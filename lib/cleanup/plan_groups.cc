@@ -170,10 +170,8 @@ std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, c
           "chose.");
     }
     if (group.connected > 0) {
-      group.risks.push_back(fmt::format(
-          "{} named {} had a consumer in this namespace when the plan was written. The listed members may be "
-          "replaced instances, or clients that are only offline.",
-          counted(group.connected, "other subscription"), found.worst.group));
+      group.risks.emplace_back(
+          "Other members of this group are in use, so the listed ones may belong to clients that are only offline.");
     }
   }
   return groups;

@@ -1,5 +1,7 @@
 #include "detector/retained_findings.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <vector>
 
@@ -27,7 +29,9 @@ void add_retained_findings(const TopicContext& c, std::vector<model::Finding>& f
       auto& finding = cursor != nullptr ? out.add_cursor(c.topic, *cursor) : out.add_topic(c.topic);
       finding.severity = last.severity;
       finding.since_ms = last.since_ms;
-      finding.summary = "Reported by an earlier poll; no recent topic statistics are available to confirm it.";
+      finding.summary =
+          fmt::format("An earlier poll found {}{}, and the topic could not be read since.", finding.rule_name(),
+                      cursor != nullptr ? fmt::format(" for '{}'", cursor->name) : "");
       finding.details.emplace_back("stale", true);
     }
   };

@@ -362,6 +362,7 @@ struct Finding {
   std::optional<std::int64_t> bytes = {};
   std::optional<double> usage_percent = {};
   std::int64_t pinned_bytes = 0;  // bytes that the cursor is known to pin; the web UI sorts findings by this value
+  bool has_stopped = false;       // the cause is gone, and only its leftovers remain
   bool is_silenced = false;
   bool is_protected = false;  // there is a reason to keep the subscription, such as replication; see Protection
 };

@@ -44,7 +44,7 @@ struct StateDescriptor {
 
 inline constexpr std::array<StateDescriptor, 12> kStates{{
     {State::kUnknown, "unknown", Severity::kInfo, false,
-     "The cursor could not be read recently. Its findings from earlier polls stay."},
+     "The cursor could not be read recently. Its earlier findings are still shown."},
     {State::kRewound, "rewound", Severity::kInfo, true, "A seek or reset moved the mark-delete position backward."},
     {State::kDelayed, "delayed", Severity::kInfo, true,
      "The backlog consists of delayed messages that are not yet due."},

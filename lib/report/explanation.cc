@@ -206,7 +206,7 @@ class Explainer {
       add("A removal frees {}{}.", offloaded > 0 ? bytes_text(freed.bytes, offloaded) : to_text(freed),
           exceeds_backlog ? ", including acknowledged messages" : "");
     } else if (shares_ledgers) {
-      add("A removal frees no space yet, because {} the same ledger.",
+      add("Removing only this one frees no space, because {} the same ledger.",
           counted(verdict_.tie->count - 1, "other cursor needs", "other cursors need"));
     } else if (freed.known && !verdict_.kept_by_retention) {
       add("A removal frees no space yet.");
@@ -259,7 +259,7 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
   if (group.topics > 1) details.push_back(largest_topics_text(group));
   if (detector::naming_of(group.worst) == detector::Naming::kNewEachStart) {
     if (const std::optional<std::int64_t> age_ms = elapsed_ms(group.newest_created_ms, evaluation.at_ms))
-      details.push_back(fmt::format("The newest was created {} ago.", format_duration(Duration{*age_ms})));
+      details.push_back(fmt::format("The newest leftover was created {} ago.", format_duration(Duration{*age_ms})));
     if (connected) details.push_back(detector::connected_members_sentence(detector::Naming::kNewEachStart, *connected));
   }
   if (group.frees_bytes) {

@@ -180,7 +180,8 @@ def check_cleanup(scenario, folder, route, *credentials):
     ) as producer:  # the first dead letter arrives after the plan
         producer.send(b"failed", properties={"REAL_TOPIC": topic("jobs")})
     parked = admin.internal_info(topic("parked"))["version"]  # a load changes the version
-    assert f"{len(planned) - 1} of {len(plan.entries)} to be removed, 1 skipped" in cleanup()
+    unapproved = f", {len(plan.entries) - len(planned)} not approved" if len(plan.entries) > len(planned) else ""
+    assert f"{len(planned) - 1} of {len(plan.entries)} to be removed{unapproved}, 1 skipped" in cleanup()
     assert admin.internal_info(topic("parked"))["version"] == parked
 
     returned = clients.subscribe(topic("returning"), "job")
@@ -193,7 +194,8 @@ def check_cleanup(scenario, folder, route, *credentials):
             expected[local] -= plan.frees_bytes((local, name))
 
     out = cleanup("--apply", "--yes", "-v")
-    assert f"{len(scenario.ordinary)} of {len(plan.entries)} removed, {len(scenario.skipped_by_cleanup)} skipped" in out
+    skipped = len(scenario.skipped_by_cleanup)
+    assert f"{len(scenario.ordinary)} of {len(plan.entries)} removed{unapproved}, {skipped} skipped" in out
     predicted, freed = predicted_and_freed(out)
     assert predicted == freed > 0
     assert scenario.stored_bytes() == expected

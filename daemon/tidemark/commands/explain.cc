@@ -157,7 +157,8 @@ int run(const ExplainArguments& arguments) {
   } else if (!explain_groups(situation, arguments.subscription, *origins)) {
     const std::string ns = place->namespaces.empty() ? "" : *place->namespaces.begin();
     const auto no_match = fmt::format(
-        "no idle, suspect, unused or abandoned subscription in {} matches '{}'; list them with `tidemark scan --all`",
+        "no leftover in {} matches '{}', and no connected consumer has such a generated name; list the "
+        "subscriptions with `tidemark scan --all`",
         ns, arguments.subscription);
     const auto error = ns.empty() ? found.error()
                                   : result->evaluation->not_found(

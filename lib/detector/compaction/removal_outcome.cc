@@ -87,6 +87,19 @@ bool do_topics_exceed_disks(const BookieFacts& facts, Bookies registered) {
   return excess_bytes > 0;
 }
 
+// True if over a tenth of the disks holds data that is in no topic.
+bool has_much_outside_topics(const BookieFacts& facts, Bookies registered) {
+  constexpr double kMinShare = 0.1;
+  if (!facts.cluster.topic_bytes) return false;
+  const FreedByBookie shares = divide_freed_bytes(facts.bookies, facts.cluster, *facts.cluster.topic_bytes);
+  double excess_bytes = 0;
+  for (const model::BookieView& bookie : registered) {
+    const auto capacity = static_cast<double>(bookie.capacity_bytes.value_or(0));
+    excess_bytes += used_bytes_of(bookie) - static_cast<double>(shares.at(bookie.name)) - kMinShare * capacity;
+  }
+  return excess_bytes > 0;
+}
+
 Obstacle find_obstacle(const BookieFacts& facts, Bookies registered, const RemovalOutcome& outcome) {
   const auto has_usage = [](const model::BookieView& bookie) { return mean_usage(bookie).has_value(); };
   if (std::ranges::none_of(registered, has_usage)) return Obstacle::kUsageUnknown;
@@ -134,6 +147,8 @@ RemovalOutcome predict_removal(const BookieFacts& facts, const FreedStorage& fre
   outcome.compaction = ClusterCompactionCheck(registered, freed_by_bookie, facts.earlier);
   add_disks(facts, registered, freed.disk_bytes + deleted_bytes, outcome);
   add_threshold(registered, freed_by_bookie, deleted_bytes, outcome);
+  // A compaction without a removal frees only data that is in no topic.
+  outcome.is_upper_bound = freed.bytes > 0 && has_much_outside_topics(facts, registered);
   outcome.obstacle = find_obstacle(facts, registered, outcome);
   return outcome;
 }
@@ -144,8 +159,9 @@ std::string outcome_sentence(std::string_view subject, const RemovalOutcome& out
   const bool lowers_disks =
       std::ranges::any_of(outcome.disks, [](const DiskOutcome& disk) { return disk.usage_after < disk.usage_before; });
   if (outcome.is_promised() && lowers_disks) {
-    return fmt::format("{} would leave the disk about {:.0f}% full{}{}.", subject, kPercent * outcome.usage_after,
-                       outcome.are_disks_unequal ? " on average across the bookies" : "",
+    const std::string average = fmt::format("{} on average across the bookies", outcome.is_upper_bound ? "," : "");
+    return fmt::format("{} would leave the disk about {:.0f}% full{}{}{}.", subject, kPercent * outcome.usage_after,
+                       outcome.is_upper_bound ? " at most" : "", outcome.are_disks_unequal ? average : "",
                        frees_topic_data ? ", and would free " + to_text(freed) : "");
   }
   if (!frees_topic_data) return fmt::format("{} would free no space yet.", subject);

@@ -46,6 +46,9 @@ struct RemovalOutcome {
   std::vector<DiskOutcome> disks;  // those whose size is reported
   double usage_after = 0;          // the average of each bookie's fullest disk, weighted by the bookie's size
   bool are_disks_unequal = false;
+  // True if the disks hold much that is in no topic, such as the data of an earlier removal. A compaction may free it
+  // too.
+  bool is_upper_bound = false;
   Obstacle obstacle = Obstacle::kNone;
   ClusterCompactionCheck compaction;
   // The share of the entry logs that is still live after the removal. Topics share entry logs, so it applies to each.

@@ -71,7 +71,7 @@ std::string caveat_text(const results::Evaluation& evaluation, const results::Di
     case Caveat::kOldReading:
       return fmt::format(" The usage was last read {} ago.", format_duration(disk.usage_age));
     case Caveat::kHeldAlert:
-      return fmt::format(" The alert stays active for up to {} more, in case the growth returns.",
+      return fmt::format(" An earlier forecast keeps the alert active for up to {} more.",
                          format_duration(until(disk.held_until_ms)));
     case Caveat::kEarlierDate:
       return fmt::format(" {}, it fills {}.", opening_clause(evaluation, disk.estimates.front().assumption),
@@ -123,7 +123,8 @@ std::string unknown_growth_text(const model::Snapshot& snapshot, const results::
 std::string no_fill_date_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                               const results::DiskForecast& disk) {
   if (!disk.is_known()) return unknown_growth_text(snapshot, evaluation, disk);
-  if (evaluation.growth.is_incomplete()) return "It is unknown when it will be full.";
+  const bool lacks_topics = is_before(snapshot.reached_ms, snapshot.at_ms) || evaluation.is_mostly_unknown();
+  if (evaluation.growth.is_incomplete() || lacks_topics) return "It is unknown when it will be full.";
   if (!disk.estimates.empty() || disk.near_limit_ms || disk.large_swing) return "There is no fill date.";
   const double horizon_days = in_days(kForecastHorizon);
   if (disk.trend_per_day)

@@ -73,16 +73,16 @@ bool frees_half_of_pinned_bytes(const results::Group& group) {
   return group.frees_bytes >= group.pinned.pinned_bytes.value_or(0) / 2;
 }
 
-// Formats a backlog's age in one rounded unit, such as "9 days".
+// Formats a backlog's age in one unit, such as "9 days". It is a lower bound, so it is rounded down.
 std::string rounded_age_text(const results::Group& group) {
   using namespace std::chrono;
   const Duration age{group.backlog_age_ms.value_or(0)};
   if (age < minutes{1}) return "-";
   // If the broker could not be read, the backlog age is only an estimate, because the stored position can be hours old.
   const std::string prefix = is_unverified(group.worst) ? "~ " : "";
-  if (age < hours{2}) return prefix + counted(round<minutes>(age).count(), "minute");
-  if (age < days{2}) return prefix + counted(round<hours>(age).count(), "hour");
-  return prefix + counted(round<days>(age).count(), "day");
+  if (age < hours{2}) return prefix + counted(floor<minutes>(age).count(), "minute");
+  if (age < days{2}) return prefix + counted(floor<hours>(age).count(), "hour");
+  return prefix + counted(floor<days>(age).count(), "day");
 }
 
 // Returns the compact row that is shown without --all. It has notes only if the size alone would mislead, or to name

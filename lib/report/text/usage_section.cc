@@ -109,7 +109,7 @@ std::vector<std::string> caveats_of(const advice::Situation& situation, const Ta
   }
   if (matters(storage.stored.estimated, storage.stored.total())) {
     const std::string share = advice::share_text(storage.stored.estimated, storage.stored.total());
-    sentences.push_back(fmt::format("These shares are estimated for {} of the topic data.", share));
+    sentences.push_back(fmt::format("For {} of the topic data, the cause is an estimate.", share));
   }
   if (matters(-remainder, disks.used_bytes) && disks.used_bytes > 0) {
     const std::string excess = advice::share_text(-remainder, disks.used_bytes);

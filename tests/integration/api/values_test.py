@@ -312,7 +312,7 @@ def test_subscription_endpoint_gives_a_summary_evidence_and_a_remedy(api):
     assert {
         "Owner: team-web.",
         "Backlog: 180 entries, at least 38d old.",
-        "A removal frees no space yet, because 1 other cursor needs the same ledger.",
+        "Removing only this one frees no space, because 1 other cursor needs the same ledger.",
         "On this topic, up to 40.0 kB is reclaimable.",
     } <= set(explanation["evidence"])
     assert explanation["remedy"][0].startswith("Give the client a fixed subscription name.")

@@ -93,4 +93,4 @@ def test_promise_for_unequal_bookies_is_their_average(tmp_path):
             row["body"] = {key: int(value * factor) for key, value in row["body"].items()}
     path = tmp_path / "unequal.ndjson"
     path.write_text("".join(json.dumps(row) + "\n" for row in rows))
-    assert "% full on average across the bookies" in headline_of(check(path))
+    assert "% full at most, on average across the bookies" in headline_of(check(path))

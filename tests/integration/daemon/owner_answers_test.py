@@ -9,6 +9,7 @@ import pytest
 from support.daily_topic import DailyTopic
 from support.fake_broker import DAY, NAMESPACE, TOPOLOGY, Broker, Subscription
 from support.program import Daemon, run
+from support.waiting import wait_until
 
 KEEP = {"tidemark.keep": "monthly"}
 NO_RETENTION = {"retention_policies": {"retentionTimeInMinutes": 0, "retentionSizeInMB": 0}}
@@ -100,3 +101,17 @@ def test_default_scan_lists_leaks_before_a_larger_idle_job():
         set_policies(broker)
         screen = run("scan", broker.url).out
     assert re.findall(r"(?m)^(abandoned|idle) ", screen) == ["abandoned"] * 3 + ["idle"]
+
+
+def test_fixed_client_does_not_hide_one_that_still_leaks():
+    fixed = DailyTopic("notices", Subscription("notifier", consumers=1))
+    leaking = DailyTopic("positions", Subscription(pod("tracker", 99), consumers=1))
+    with Broker([fixed, leaking]) as broker, Daemon(broker.url) as daemon:
+        daemon.wait_polls(2)
+        for topic, prefix in (fixed, "notifier"), (leaking, "tracker"):
+            topic.subscriptions = [*topic.subscriptions, *(Subscription(pod(prefix, i), backlog=5) for i in range(60))]
+        wait_until(lambda: daemon.total("tidemark_finding", rule="subscription_count_growth") == 2, "both leaks")
+        warnings = json.loads(daemon.get("/api/v1/overview")[1])["warnings"]
+    first, second = (one["summary"] for one in warnings if one["rule"] == "subscription_count_growth")
+    assert "tracker-*" in first and "accumulating" in first
+    assert "notifier-*" in second and "accumulating" not in second

@@ -58,6 +58,17 @@ TEST_CASE("a removal from equal disks promises their usage") {
   CHECK(sentence_of(outcome) == "It would leave the disk about 20% full, and would free 60.0 GB.");
 }
 
+TEST_CASE("the promised usage is an upper bound while an earlier removal's data is still on the disks") {
+  const auto sentence = [](std::int64_t topic_gb) {
+    const Bookies bookies = bookies_at({0.8, 0.8});
+    detector::BookieFacts facts{.bookies = bookies, .cluster = {}};
+    facts.cluster.topic_bytes = topic_gb * kGb;
+    return sentence_of(detector::predict_removal(facts, {.bytes = 50 * kGb, .disk_bytes = 100 * kGb}));
+  };
+  CHECK(sentence(150) == "It would leave the disk about 30% full, and would free 50.0 GB.");
+  CHECK(sentence(110) == "It would leave the disk about 30% full at most, and would free 50.0 GB.");
+}
+
 TEST_CASE("a removal from unequal disks promises their average, and says so") {
   Bookies bookies = bookies_at({0.8, 0.4});
   SECTION("the disks have the same size") {

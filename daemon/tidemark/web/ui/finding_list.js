@@ -50,7 +50,7 @@ function disclosure(id, title, content) {
 
 /** @type {(finding: Finding) => Content} The summary of a group describes only one cursor on one partition. */
 const totalOf = ({ count, min_pinned_bytes: bytes }) =>
-  count > 1 && bytes > 0 && el("p", `Together, ${format.count(count, "cursor")} pin at least ${format.bytes(bytes)}.`);
+  count > 1 && bytes > 0 && el("p", `This group of findings pins at least ${format.bytes(bytes)}.`);
 
 /**
  * @param {string} key
@@ -67,7 +67,7 @@ function item(key, [finding, ...repeats]) {
       "div",
       el("p", el("strong", finding.rule), " ", subjectOf(finding)),
       totalOf(finding),
-      el("p", finding.count > 1 && muted("Largest in this group: "), finding.summary),
+      el("p", finding.count > 1 && muted("For example: "), finding.summary),
       finding.remedy && el("p.muted.next-step", finding.remedy),
       Object.keys(finding.evidence).length > 0 &&
         disclosure(key, "Evidence", () => facts(describeEvidence(finding.evidence))),

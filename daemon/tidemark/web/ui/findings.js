@@ -12,6 +12,10 @@ import { useOverview, withOverview } from "./use_overview.js";
 
 /** @import { Page } from "./pages.js" */
 
+/** @type {(total: number, isComplete: boolean) => string} */
+const countText = (total, isComplete) =>
+  `${format.number(total)} found${isComplete ? "" : " in the data that was read"}.${total > 1 ? " The most severe come first." : ""}`;
+
 /**
  * @param {boolean} isFiltered
  * @param {boolean} isComplete
@@ -41,7 +45,7 @@ function Findings({ early, page }) {
   );
   const list = rule ? findingList(page.findings) : groupedFindingList(page.findings);
   return [
-    heading("Findings", `${format.number(page.total)} ${isComplete ? "found" : "known"}, the most severe first.`),
+    heading("Findings", countText(page.total, isComplete)),
     el(
       "div.toolbar",
       { role: "search" },

@@ -39,7 +39,7 @@ const topicCell = (row) => (isGroup(row) ? namespaceLink(row.namespace) : topicL
 
 /** @param {Overview} overview */
 function totalsText({ storage, reclaimable_offloaded_bytes: offloaded, subscriptions }) {
-  const bytes = storage.reclaimable_bytes;
+  const bytes = storage.reclaimable_bytes === 0 && subscriptions.unknown > 0 ? null : storage.reclaimable_bytes;
   return el(
     "span.totals",
     "Reclaimable with the default plan: ",

@@ -17,10 +17,11 @@ import { groupLink, name, topicLink } from "./text.js";
 /** @typedef {ResponseOf<"subscription">} Details */
 
 /** @param {Subscription} row */
-function ownerStat({ owner, last_consumer: lastConsumer }) {
+function ownerStat({ owner, state, last_consumer: lastConsumer }) {
   if (owner)
     return stat("Owner", name(owner), "Show their subscriptions", { target: href("subscriptions", { owner }) });
-  return stat("Owner", "Unknown", lastConsumer ? "See the last consumer under Evidence" : "No owner is configured");
+  if (state === "ok") return stat("Owner", "Not looked up", "The subscription is healthy");
+  return stat("Owner", "Unknown", lastConsumer ? "See the last consumer under Evidence" : "No rule names one");
 }
 
 /**

@@ -22,7 +22,8 @@ bool is_job_at_risk(const CursorContext& context, Duration expire) {
 }
 
 void describe_kept_subscription(KeptBecause reason, model::Finding& finding) {
-  finding.summary = fmt::format("The subscription is {}, but Pulsar's expiration ignores that.", name_of(reason));
+  finding.summary =
+      fmt::format("'{}' is {}, but Pulsar's expiration ignores that.", finding.affected_cursor(), name_of(reason));
   finding.details.emplace_back("kept_because", name_of(reason));
   if (reason == KeptBecause::kOverridden) return;
   finding.remedy = "Turn off the subscription expiration, or raise its time above the longest pause that you expect.";
@@ -77,7 +78,7 @@ extern constexpr Rule kRule{
         "Pulsar's subscription expiration can delete a silenced, protected or overridden subscription, or that of a "
         "periodic job, with its backlog.",
     .needs = "One poll, or two observed pauses of a periodic job.",
-    .remedy = "Raise the subscription expiration time above 1.5 times the consumer's longest pause.",
+    .remedy = "Turn off the subscription expiration, or raise its time above 1.5 times the consumer's longest pause.",
     .check_topic = check,
 };
 

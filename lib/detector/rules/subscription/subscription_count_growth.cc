@@ -188,6 +188,7 @@ void check_accumulating_subscriptions(const ClusterContext& c, const std::string
   name_group(pattern, count, finding);
   if (!count || !model::has_generated_names(pattern)) return;
   const Naming naming = naming_of(c.evaluation.find_subscription(newest.topic, newest.name).value());
+  finding.has_stopped = *count == 0;
   finding.summary += " " + connected_members_sentence(naming, *count);
 }
 

@@ -214,7 +214,7 @@ def test_dry_run_promises_no_removal_from_an_unloaded_topic(cleanup, broker):
     assert rows(out)[1][0] == "may remove"
     assert "dead-letter" in cleanup.apply(removed=1, skipped=1)
     assert f"would remove {topic_name('orders')}" in out and f"may remove {topic_name('failed')}" in out
-    assert "--apply also checks for consumers, dead letters" in out and "At most 2 of 2 to be removed" in out
+    assert "--apply also checks for consumers, dead letters" in out and "2 of 2 to be removed" in out
 
 
 def test_dead_letters_are_kept_even_if_the_newest_message_is_an_ordinary_one(cleanup, broker):

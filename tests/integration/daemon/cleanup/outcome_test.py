@@ -99,6 +99,8 @@ def test_promise_for_unequal_disks_is_their_average(cleanup, broker, bookie):
         for other in second, third:
             other.configuration["majorCompactionThreshold"] = "0.8"
         cleanup.plan(*leaks(3), arguments=urls(bookie, second, third))
-        expected = " would leave the disk about 36% full on average across the bookies, and would free 60.0 GB."
+        expected = (
+            " would leave the disk about 36% full at most, on average across the bookies, and would free 60.0 GB."
+        )
         assert outcome(cleanup.summary, "Approving all") == expected
         assert expected in headline_of(run("scan", broker.url, *urls(bookie, second, third)).out)

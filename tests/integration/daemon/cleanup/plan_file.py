@@ -206,7 +206,7 @@ class Cleanup:
         total = removed + skipped + gone + failed + waiting + declined
         unapproved = f", {waiting + declined} not approved" if waiting or declined else ""
         assert (
-            f"\n{removed} of {total} removed, {skipped} skipped, {gone} already gone, {failed} failed{unapproved}\n"
+            f"\n{removed} of {total} removed{unapproved}, {skipped} skipped, {gone} already gone, {failed} failed\n"
             in result.out
         ), result
         assert "Approved: " not in result.out, result

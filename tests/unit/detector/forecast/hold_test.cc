@@ -36,7 +36,7 @@ TEST_CASE("a held finding says so, and has the current figures") {
   const Evaluated evaluation = watch_hours(cluster, 4, [](int) { return 0.87; });
   CHECK(cause(findings_of(evaluation, "disk_full_forecast")) == "held");
   CHECK(says(evaluation, "disk_full_forecast", "Disk is 87.0% full"));
-  CHECK(says(evaluation, "disk_full_forecast", "The alert stays active for up to 20h more"));
+  CHECK(says(evaluation, "disk_full_forecast", "An earlier forecast keeps the alert active for up to 20h more"));
   CHECK(findings_of(evaluation, "disk_full_forecast").at(0).since_ms == kStart + 3 * kDay);
 }
 

@@ -110,4 +110,16 @@ TEST_CASE("a disk near its limit pages, whether or not the growth of the unmonit
   CHECK(says(evaluation, "disk_full_forecast", has_history ? "not forecast to fill" : "not enough history"));
 }
 
+TEST_CASE("a poll that reaches no broker does not say that a disk will not fill") {
+  TestCluster cluster;
+  cluster.topics = {{.stored_days = 1, .backlog_days = {}, .set_policies = retention({.days = 1})}};
+  restore_disk_history(cluster, /*days=*/3, /*per_day=*/0);
+  const Evaluated evaluation = cluster.scan();
+  const auto outlook = [&] { return detector::outlook_text(cluster.snapshot, evaluation, evaluation.disks.at(0)); };
+  cluster.snapshot.reached_ms = cluster.snapshot.at_ms;
+  CHECK(outlook() == "At the current traffic, it is not forecast to fill within 30 days.");
+  cluster.snapshot.reached_ms = cluster.snapshot.at_ms - kHour;
+  CHECK(outlook() == "It is unknown when it will be full.");
+}
+
 }  // namespace forecast_test
