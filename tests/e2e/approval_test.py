@@ -232,7 +232,7 @@ def test_generated_names_of_a_running_application_stay_without_approval(namespac
         namespace.wait_for_broker_stats(local, dict.fromkeys(online, 1))
         plan = namespace.wait_for_plan(on("commands", offline))
         namespace.apply()
-    assert "3 other subscriptions named client-* had a consumer" in plan.risks(("commands", offline[0]))
+    assert "Other members of this group are in use" in plan.risks(("commands", offline[0]))
     assert namespace.subscriptions("commands") >= set(offline)
     for name in offline:
         consume_and_disconnect(clients, topic, name, ENTRIES - 5)

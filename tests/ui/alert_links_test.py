@@ -97,16 +97,22 @@ def staged_finding(name, demo):
     return labels, finding
 
 
+def episodes_of(demo, rule):
+    return {(one["subject"], one["since_ms"]) for one in api(demo, "findings/search", rule=rule)["findings"]}
+
+
 def follow_real_findings(browser, demo, name):
     """Follows the link for each of the alert's rules that the demo has a finding of. Returns False if there is none."""
     real = {labels["rule"]: labels for labels in finding_labels(demo, rules_of(name))}
     for rule, labels in real.items():
+        before = episodes_of(demo, rule)
         try:
             assert_link_opens(browser, name, demo, labels)
         except (AssertionError, StopIteration):
-            if labels in finding_labels(demo, [rule]):
+            if labels in finding_labels(demo, [rule]) and before <= episodes_of(demo, rule):
                 raise
-            return follow_real_findings(browser, demo, name)  # The demo keeps running, and has ended the finding.
+            # The demo keeps running. The finding has ended, and may have begun again.
+            return follow_real_findings(browser, demo, name)
     return bool(real)
 
 

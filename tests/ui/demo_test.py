@@ -246,7 +246,7 @@ def test_finding_shows_the_evidence_that_its_remedy_refers_to(browser, demo, axe
 
 def test_a_group_of_findings_shows_its_total_size(browser, demo):
     browser.open(demo + fragment("findings", rule="abandoned"))
-    browser.wait_text(".findings p", "cursors pin at least")
+    browser.wait_text(".findings p", "This group of findings pins at least")
 
 
 def test_keyboard_reaches_the_plan_and_returns(browser, demo):

@@ -166,7 +166,7 @@ def test_abandoned_subscriptions_resolve_after_cleanup(stack):
     }
     stack.wait_firing("team-data", "TidemarkSubscriptionAbandoned", **group)
     annotations = stack.alerts("TidemarkSubscriptionAbandoned", **group)[-1]["annotations"]
-    assert "loader in analytics/archive" in annotations["summary"]
+    assert "'loader' in analytics/archive" in annotations["summary"]
     assert "would free" in annotations["description"] and "loader in analytics/archive" in annotations["largest_groups"]
     stack.wait(lambda: unsubscribe(stack, "analytics/archive", "loader") == 0, "all loader subscriptions are deleted")
     stack.wait_resolved("TidemarkSubscriptionAbandoned", **group)
