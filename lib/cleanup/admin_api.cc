@@ -207,9 +207,10 @@ boost::asio::awaitable<Result<void>> look_up_functions(std::vector<SubscriptionO
   co_return result;
 }
 
-boost::asio::awaitable<Result<void>> look_up_messages(std::shared_ptr<const model::TopicView> topic,
+boost::asio::awaitable<Result<void>> look_up_messages(std::string name, const results::Evaluation* evaluation,
                                                       model::Position from, model::Snapshot* snapshot,
                                                       PlanOptions* options, Get get) {
+  const std::shared_ptr<const model::TopicView> topic = evaluation->find_view(name);
   const Result<MessageSample> sample =
       co_await sample_messages(get, topic.get(), from, snapshot->version, &snapshot->protection_marks);
   if (!sample) co_return sample.error().at("cannot check for dead letters and delayed messages");
@@ -254,7 +255,8 @@ std::vector<Lookup> plan_lookups(model::Snapshot& snapshot, const results::Evalu
   }
   for (const auto& [topic, from] : slowest) {
     const std::shared_ptr<const model::TopicView> view = evaluation.find_view(topic);
-    lookups.push_back({view->owner, view->name, std::bind_front(look_up_messages, view, from, &snapshot, &options)});
+    lookups.push_back({view->owner, view->name,
+                       std::bind_front(look_up_messages, view->name, &evaluation, from, &snapshot, &options)});
   }
   return lookups;
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <deque>
 #include <utility>
 
 #include "base/formats/text/display_text.h"
@@ -166,14 +167,15 @@ class Planner {
 
  private:
   // Returns the subscriptions to list, and records in `plan` why the others are left out.
-  std::vector<PlannedRemoval> take_removals(Plan& plan) {
+  std::deque<PlannedRemoval> take_removals(Plan& plan) {
     const auto skip = [&](const PlannedRemoval& removal, const std::string& reason) {
       for (const auto& cursor : removal.cursors)
         plan.skipped.push_back({cursor.topic, removal.subscription, reason, removal.group});
     };
-    std::vector<PlannedRemoval> allowed;
+    std::deque<PlannedRemoval> allowed;
     std::set<std::string> topics_without_lookup;
-    for (auto& candidate : candidates_) {
+    for (; !candidates_.empty(); candidates_.pop_front()) {
+      Candidate& candidate = candidates_.front();
       if (candidate.lacks_shadow_lookup) topics_without_lookup.insert(candidate.removal.topic);
       if (candidate.skip_reason.empty()) {
         allowed.push_back(std::move(candidate.removal));
@@ -183,17 +185,14 @@ class Planner {
     }
     // Drop the small groups first, because plan_lookups() does not check their topics.
     const std::size_t allowed_count = allowed.size();
-    std::vector<PlannedRemoval> large = without_small_groups(std::move(allowed), evaluation_, options_.min_bytes);
-    plan.below_min_bytes = allowed_count - large.size();
-    std::vector<PlannedRemoval> removals;
-    for (PlannedRemoval& removal : large) {
-      if (topics_without_lookup.contains(removal.topic)) {
-        skip(removal, "the topic is unloaded, and was not checked for being the source of a shadow topic");
-      } else {
-        removals.push_back(std::move(removal));
-      }
-    }
-    return removals;
+    if (options_.min_bytes > 0) allowed = without_small_groups(std::move(allowed), evaluation_, options_.min_bytes);
+    plan.below_min_bytes = allowed_count - allowed.size();
+    std::erase_if(allowed, [&](const PlannedRemoval& removal) {
+      if (!topics_without_lookup.contains(removal.topic)) return false;
+      skip(removal, "the topic is unloaded, and was not checked for being the source of a shadow topic");
+      return true;
+    });
+    return allowed;
   }
 
   bool is_selected(const results::Subscription& subscription) const {
@@ -436,7 +435,7 @@ class Planner {
   const model::Snapshot& snapshot_;
   const results::Evaluation& evaluation_;
   const PlanOptions& options_;
-  std::vector<Candidate> candidates_;
+  std::deque<Candidate> candidates_;
 };
 
 }  // namespace

@@ -1,6 +1,7 @@
 #pragma once
 // Writes and reads cleanup plans. docs/reference/plan.md describes the formats. The functions are thread-safe.
 
+#include <ostream>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,7 @@ namespace tidemark::cleanup {
 std::vector<std::string> plan_summary(const Plan& plan);
 
 // Renders the editable plan file that tidemark-cleanup applies.
+void write_plan_yaml(const Plan& plan, std::ostream& out);
 std::string plan_yaml(const Plan& plan);
 
 // Renders a JSON object with the array `groups`, and the arrays `remove` and `skipped`. These two have one entry per

@@ -40,13 +40,14 @@ std::string group_key(const PlannedRemoval& removal, EvidenceStrength strongest)
 // Groups `removals` and sorts the groups by size. The sizes take into account that subscriptions outside the plan may
 // pin the same ledgers.
 std::vector<std::pair<results::Group, std::vector<PlannedRemoval>>> group_and_sort_by_size(
-    std::vector<PlannedRemoval> removals, const results::Evaluation& evaluation) {
+    std::deque<PlannedRemoval> removals, const results::Evaluation& evaluation) {
   std::map<std::pair<std::string, std::string>, std::string> keys;                      // by topic and subscription
   std::map<std::pair<std::string, std::string>, std::vector<PlannedRemoval>> members;   // by namespace and key
   std::map<std::pair<std::string, std::string>, std::set<EvidenceStrength>> strengths;  // by namespace and pattern
   for (const auto& removal : removals)
     strengths[{std::string(model::namespace_of(removal.topic)), removal.group}].insert(evidence_strength_of(removal));
-  for (auto& removal : removals) {
+  for (; !removals.empty(); removals.pop_front()) {
+    PlannedRemoval& removal = removals.front();
     const std::string ns(model::namespace_of(removal.topic));
     const auto& key = keys[{removal.topic, removal.subscription}] =
         group_key(removal, *strengths.at({ns, removal.group}).begin());
@@ -147,9 +148,9 @@ std::string member_ages_text(const std::set<Duration>& ages) {
 
 }  // namespace
 
-std::vector<PlannedRemoval> without_small_groups(std::vector<PlannedRemoval> removals,
-                                                 const results::Evaluation& evaluation, std::int64_t min_bytes) {
-  std::vector<PlannedRemoval> large;
+std::deque<PlannedRemoval> without_small_groups(std::deque<PlannedRemoval> removals,
+                                                const results::Evaluation& evaluation, std::int64_t min_bytes) {
+  std::deque<PlannedRemoval> large;
   for (auto& [found, members] : group_and_sort_by_size(std::move(removals), evaluation)) {
     const bool is_large = found.rank_bytes >= min_bytes || !found.frees_complete;
     if (is_large) std::ranges::move(members, std::back_inserter(large));
@@ -157,7 +158,7 @@ std::vector<PlannedRemoval> without_small_groups(std::vector<PlannedRemoval> rem
   return large;
 }
 
-std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, const results::Evaluation& evaluation,
+std::vector<PlannedGroup> group_removals(std::deque<PlannedRemoval> removals, const results::Evaluation& evaluation,
                                          const PlanOptions& options) {
   ConnectedSubscriptions connected(evaluation, options.origins);
   std::vector<PlannedGroup> groups;
@@ -178,10 +179,14 @@ std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, c
 }
 
 std::vector<PlannedGroup> split_by_evidence(PlannedGroup group) {
+  std::vector<PlannedGroup> parts;
+  if (std::ranges::adjacent_find(group.members, std::not_equal_to{}, evidence_strength_of) == group.members.end()) {
+    if (!group.members.empty()) parts.push_back(std::move(group));
+    return parts;
+  }
   std::map<EvidenceStrength, std::vector<PlannedRemoval>> members;
   for (PlannedRemoval& member : std::exchange(group.members, {}))
     members[evidence_strength_of(member)].push_back(std::move(member));
-  std::vector<PlannedGroup> parts;
   parts.reserve(members.size());
   for (auto& [strength, of_part] : members) parts.emplace_back(group).members = std::move(of_part);
   return parts;

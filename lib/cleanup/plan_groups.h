@@ -3,6 +3,7 @@
 // Their text is not escaped.
 
 #include <cstdint>
+#include <deque>
 #include <span>
 #include <string>
 #include <vector>
@@ -12,12 +13,12 @@
 namespace tidemark::cleanup {
 
 // Drops the members of the groups that account for less than `min_bytes` of the freed data.
-std::vector<PlannedRemoval> without_small_groups(std::vector<PlannedRemoval> removals,
-                                                 const results::Evaluation& evaluation, std::int64_t min_bytes);
+std::deque<PlannedRemoval> without_small_groups(std::deque<PlannedRemoval> removals,
+                                                const results::Evaluation& evaluation, std::int64_t min_bytes);
 
 // Groups `removals`, largest first. Members with weaker evidence than their namesakes form a separate group, and a
 // subscription with delayed messages gets its own. Call collect_risks() to add the members' risks and warnings.
-std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, const results::Evaluation& evaluation,
+std::vector<PlannedGroup> group_removals(std::deque<PlannedRemoval> removals, const results::Evaluation& evaluation,
                                          const PlanOptions& options);
 
 // Divides a group from a plan file, so that each part has one strength of evidence, strongest first. Each part keeps

@@ -194,11 +194,30 @@ PlannedRemoval read_removal(const YamlValue& node) {
   return removal;
 }
 
+// Reads the entries of `cursors` while the file is parsed, because their YAML values take five times the memory.
+class RemovalsReadAhead {
+ public:
+  // Leaves an invalid entry in the tree, so that the errors of a plan are found in order.
+  bool take(const YamlValue& node) try {
+    by_offset_.emplace(node.mark.pos, read_removal(node));
+    return true;
+  } catch (const YAML::Exception&) {
+    return false;
+  }
+
+  PlannedRemoval release(const YamlValue& node) {
+    return node.kind == kTaken ? std::move(by_offset_.extract(node.mark.pos).mapped()) : read_removal(node);
+  }
+
+ private:
+  std::map<int, PlannedRemoval> by_offset_;
+};
+
 using SubscriptionKey = std::pair<std::string, std::string>;  // a topic without "-partition-N", and a subscription
 
 // Reads one entry of `remove`, and adds its subscriptions to `seen` to detect duplicates. The group has no members if
 // the user has deleted all its cursor lines.
-PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) {
+PlannedGroup read_group(const YamlValue& node, RemovalsReadAhead& removals, std::set<SubscriptionKey>& seen) {
   YamlMapReader fields(node);
   PlannedGroup group;
   group.name = fields.required("group", parse_utf8_text);
@@ -217,7 +236,7 @@ PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) 
   for (const YamlValue& name : fields.list("connected_lookalikes")) group.connected_lookalikes.insert(name.text);
   std::map<SubscriptionKey, std::size_t> index;
   for (const auto& line : fields.list("cursors")) {
-    auto removal = read_removal(line);
+    PlannedRemoval removal = removals.release(line);
     removal.has_delayed_messages = has_delayed_messages;
     // Check that the subscription belongs to this group. If the user deletes a group's header lines but not its cursor
     // lines, YAML attaches those to the previous group, whose approval must not apply to them.
@@ -270,7 +289,7 @@ config::Bookies read_bookies(YamlMapReader fields) {
   return bookies;
 }
 
-Plan read_plan(const YamlValue& document) {
+Plan read_plan(const YamlValue& document, RemovalsReadAhead& removals) {
   if (std::ranges::count(document.items, "tidemark_plan", &YamlValue::text) == 0) reject(document, kNotAPlanError);
   YamlMapReader fields(document);
   if (fields.required("tidemark_plan", parse_non_negative_count) != 3)
@@ -294,7 +313,7 @@ Plan read_plan(const YamlValue& document) {
   if (!fields.has("remove")) reject(document, "'remove' is missing");
   std::set<SubscriptionKey> seen;
   for (const auto& entry : fields.list("remove")) {
-    std::ranges::move(split_by_evidence(read_group(entry, seen)), std::back_inserter(plan.groups));
+    std::ranges::move(split_by_evidence(read_group(entry, removals, seen)), std::back_inserter(plan.groups));
   }
   for (const auto& entry : fields.list("kept")) plan.unlisted_keeps.push_back(read_unlisted_keep(entry));
   apply_unlisted_keeps(plan);
@@ -317,7 +336,8 @@ Plan read_plan(const YamlValue& document) {
 
 Result<Plan> parse_plan(const std::string& text, const std::string& file) {
   try {
-    return read_plan(parse_yaml(text));
+    RemovalsReadAhead removals;
+    return read_plan(parse_yaml(text, [&](const YamlValue& node) { return removals.take(node); }), removals);
   } catch (const YAML::Exception& error) {
     const auto where = error.mark.is_null() ? file : fmt::format("{}:{}", file, error.mark.line + 1);
     return Error{Errc::kMalformed,

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <set>
+#include <sstream>
 #include <string_view>
 #include <vector>
 
@@ -107,7 +108,7 @@ std::string group_summary(const PlannedGroup& group, TimeMs now) {
   return policies.empty() ? text : fmt::format("{} Retention: {}.", text, fmt::join(policies, "; "));
 }
 
-std::string group_as_yaml(const PlannedGroup& group, TimeMs now) {
+void write_yaml_group(const PlannedGroup& group, TimeMs now, std::ostream& out) {
   auto text = yaml_line("  - group", group.name) + yaml_line("    namespace", group.ns);
   text += fmt::format("    approved: {}\n", group.answer == Answer::kApproved);
   if (const auto& pattern = group.members.front().group; pattern != group.name)
@@ -122,11 +123,11 @@ std::string group_as_yaml(const PlannedGroup& group, TimeMs now) {
           yaml_line("    last_consumer", group.last_consumer) + yaml_list("risks", group.risks) +
           yaml_list("warnings", group.warnings) + yaml_line("    prevention", group.prevention);
   if (group.suggests_expiration) text += "    suggest_expiration: true\n";
-  text += "    cursors:\n";
+  out << text << "    cursors:\n";
   for (const auto& member : group.members) {
-    for (const auto& cursor : member.cursors) text += cursor_as_yaml(member, cursor);
+    for (const auto& cursor : member.cursors) out << cursor_as_yaml(member, cursor);
   }
-  return text + "\n";
+  out << "\n";
 }
 
 std::string unlisted_keeps_as_yaml(const std::vector<UnlistedKeep>& keeps) {
@@ -215,14 +216,13 @@ std::vector<std::string> plan_summary(const Plan& plan) {
   return lines;
 }
 
-std::string plan_yaml(const Plan& plan) {
+void write_plan_yaml(const Plan& plan, std::ostream& out) {
   const std::set<std::string_view> included = waived_protection_names(plan.include);
-  std::string text;
-  for (const auto& line : plan_summary(plan)) text += "# " + formats::escape_unprintable(line) + "\n";
-  if (!plan.groups.empty()) text += fmt::format("# {}\n", kGeneralCaution);
+  for (const auto& line : plan_summary(plan)) out << "# " + formats::escape_unprintable(line) + "\n";
+  if (!plan.groups.empty()) out << fmt::format("# {}\n", kGeneralCaution);
   if (std::ranges::count(plan.removals(), model::name_of(model::State::kSuspect), &PlannedRemoval::state) > 0)
-    text += "# A suspect has an old backlog and no known activity, but its inactivity is not proven.\n";
-  text += fmt::format(
+    out << "# A suspect has an old backlog and no known activity, but its inactivity is not proven.\n";
+  out << fmt::format(
       R"(# Only approved groups are removed, and a removal cannot be undone. To approve a group, answer at the
 # prompt or change `approved` to true. To keep one of its subscriptions, change that one's `keep` to true.
 #   tidemark-cleanup FILE                     dry run
@@ -238,17 +238,23 @@ remove:{}
                                     : "",
       format_iso8601(plan.created_ms), yaml_string(plan.cluster), source_as_yaml(plan), fmt::join(included, ", "),
       plan.groups.empty() ? " []" : "");
-  for (const auto& group : plan.groups) text += group_as_yaml(group, plan.created_ms);
-  text += unlisted_keeps_as_yaml(plan.unlisted_keeps);
-  text += plan.skipped.empty() ? "skipped: []\n" : "skipped:\n";
+  for (const auto& group : plan.groups) write_yaml_group(group, plan.created_ms, out);
+  out << unlisted_keeps_as_yaml(plan.unlisted_keeps);
+  out << (plan.skipped.empty() ? "skipped: []\n" : "skipped:\n");
   for (const auto& entry : plan.skipped) {
-    text += fmt::format("  - topic: {}\n    subscription: {}\n    reason: {}\n", yaml_string(entry.topic),
-                        yaml_string(entry.subscription), yaml_string(entry.reason));
-    if (entry.group != entry.subscription) text += yaml_line("    group", entry.group);
+    out << fmt::format("  - topic: {}\n    subscription: {}\n    reason: {}\n", yaml_string(entry.topic),
+                       yaml_string(entry.subscription), yaml_string(entry.reason));
+    if (entry.group != entry.subscription) out << yaml_line("    group", entry.group);
   }
-  text += "\n";
-  for (const auto& line : plan.notes) text += "# " + formats::escape_unprintable(line) + "\n";
-  return text + "end_of_plan: true\n";
+  out << "\n";
+  for (const auto& line : plan.notes) out << "# " + formats::escape_unprintable(line) + "\n";
+  out << "end_of_plan: true\n";
+}
+
+std::string plan_yaml(const Plan& plan) {
+  std::ostringstream out;
+  write_plan_yaml(plan, out);
+  return std::move(out).str();
 }
 
 std::string plan_json(const Plan& plan) {

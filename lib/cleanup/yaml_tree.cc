@@ -6,8 +6,8 @@
 #include <yaml-cpp/parser.h>
 
 #include <algorithm>
+#include <boost/interprocess/streams/bufferstream.hpp>
 #include <map>
-#include <sstream>
 #include <utility>
 
 namespace tidemark::cleanup {
@@ -15,6 +15,7 @@ namespace {
 
 class YamlTreeBuilder final : public YAML::EventHandler {
  public:
+  explicit YamlTreeBuilder(const CursorTaker& take) : take_(take) {}
   YamlValue release() { return std::move(document_); }
 
   void OnDocumentStart(const YAML::Mark&) override { open_.emplace_back(); }
@@ -57,17 +58,26 @@ class YamlTreeBuilder final : public YAML::EventHandler {
   };
 
   void add(YamlValue value, YAML::anchor_t anchor) {
-    const auto is_leaf = [](const YamlValue& item) { return item.items.empty(); };
+    const auto is_leaf = [](const YamlValue& item) { return item.items.empty() && item.kind != Kind::kTaken; };
     if (anchor != YAML::NullAnchor && std::ranges::all_of(value.items, is_leaf)) anchored_[anchor] = value;
     open_.back().value.items.push_back(std::move(value));
   }
   void close() {
     auto closed = std::move(open_.back());
     open_.pop_back();
+    const bool is_offered = take_ && closed.value.kind == Kind::kMap && closed.anchor == YAML::NullAnchor;
+    if (is_offered && is_in_cursor_list() && take_(closed.value)) closed.value = {Kind::kTaken, closed.value.mark};
     closed.value.items.shrink_to_fit();
     add(std::move(closed.value), closed.anchor);
   }
 
+  bool is_in_cursor_list() const {
+    if (open_.back().value.kind != Kind::kList) return false;
+    const std::vector<YamlValue>& siblings = open_[open_.size() - 2].value.items;
+    return !siblings.empty() && siblings.back().text == "cursors";
+  }
+
+  const CursorTaker& take_;
   std::vector<OpenYamlCollection> open_;  // the collections that have not ended, outermost first
   std::map<YAML::anchor_t, YamlValue> anchored_;
   std::size_t alias_bytes_ = 0;
@@ -76,9 +86,9 @@ class YamlTreeBuilder final : public YAML::EventHandler {
 
 }  // namespace
 
-YamlValue parse_yaml(const std::string& text) {
-  std::istringstream input(text);
-  YamlTreeBuilder builder;
+YamlValue parse_yaml(const std::string& text, const CursorTaker& take) {
+  boost::interprocess::ibufferstream input(text.data(), text.size());
+  YamlTreeBuilder builder(take);
   try {
     YAML::Parser(input).HandleNextDocument(builder);
   } catch (const YAML::DeepRecursion& error) {

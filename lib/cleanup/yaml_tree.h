@@ -3,6 +3,7 @@
 #include <yaml-cpp/mark.h>
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -10,7 +11,7 @@ namespace tidemark::cleanup {
 
 // A compact replacement for YAML::Node. A YAML::Node takes about 700 bytes, and a large plan has a million values.
 struct YamlValue {
-  enum class Kind : std::uint8_t { kNull, kScalar, kList, kMap };
+  enum class Kind : std::uint8_t { kNull, kScalar, kList, kMap, kTaken };
 
   Kind kind = Kind::kNull;
   YAML::Mark mark = YAML::Mark::null_mark();
@@ -20,8 +21,12 @@ struct YamlValue {
 
 inline constexpr const char* kNotAPlanError = "this is not a Tidemark plan, or it was not written with --format yaml";
 
+// Is offered each map in a list named `cursors`, which are nearly all of a plan. If it returns true, the tree has only
+// a value of the kind kTaken in that place.
+using CursorTaker = std::function<bool(const YamlValue&)>;
+
 // Parses the first document in `text`. Throws YAML::Exception for a syntax error, for a document that is a list, and
 // for aliases that are nested collections or expand to over 64 MiB. Thread-safe.
-YamlValue parse_yaml(const std::string& text);
+YamlValue parse_yaml(const std::string& text, const CursorTaker& take = {});
 
 }  // namespace tidemark::cleanup

@@ -190,7 +190,7 @@ std::vector<Key> other_section_keys() {
       row("silences[].reason", at(&Settings::silences, &Silence::reason), Text{check_no_control_characters, true}, "Explanation shown with each silenced finding."),
       row("metrics.max_cursor_series", at(&Settings::metrics, &Metrics::max_cursor_series), IntegerRange{0, 1000000}, "Maximum number of cursors exported as individual series; topics with the most reclaimable storage come first."),
       row("metrics.max_finding_series", at(&Settings::metrics, &Metrics::max_finding_series), IntegerRange{0, 1000000}, "Maximum number of findings per rule exported as individual series; the most severe come first."),
-      row("memory.max_bytes", at(&Settings::memory, &Memory::max_bytes), SizeRange{41LL << 20, 1LL << 50}, "Approximate memory limit of the daemon, at which it takes on no further topics or subscriptions; the state file may use half of it."),
+      row("memory.max_bytes", at(&Settings::memory, &Memory::max_bytes), SizeRange{41LL << 20, 1LL << 50}, "Approximate memory limit, at which Tidemark takes on no further topics or subscriptions; the state file may use half of it."),
       row("state.path", at(&Settings::state, &State::path), kFilePathType, "Directory in which history is saved, one file per cluster; if omitted, history is lost on restart."),
       row("log.level", at(&Settings::log, &Log::level), kLogLevelChoices, "Minimum severity of the log messages written to stderr."),
   };

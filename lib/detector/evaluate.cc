@@ -19,7 +19,7 @@
 #include "detector/forecast/forecast.h"
 #include "detector/forecast/growth.h"
 #include "detector/forecast/publish_history.h"
-#include "detector/idle_topics.h"
+#include "detector/healthy_topics.h"
 #include "detector/removed.h"
 #include "detector/rules/registry.h"
 #include "detector/storage/cluster_storage.h"
@@ -45,6 +45,11 @@ bool is_subscription_warning(const model::Finding& finding) {
   return finding.severity > model::Severity::kInfo && !finding.affected_cursor().empty();
 }
 
+void omit_state_details(results::Topic& topic, std::vector<model::Finding>& findings) {
+  for (model::CursorVerdict& verdict : topic.cursors) verdict.details = {};
+  std::erase_if(findings, [](const auto& one) { return one.is_state() && one.severity != model::Severity::kCritical; });
+}
+
 // Evaluates the topics of one poll in name order, and adds them to the evaluation.
 class AllTopicsEvaluator {
  public:
@@ -53,33 +58,42 @@ class AllTopicsEvaluator {
                      results::Evaluation& out)
       : topics_(topics),
         out_(out),
+        omits_state_details_(options.omits_state_details),
         context_{snapshot, thresholds, history.series(), out},
         updater_(history, snapshot, topics),
         evaluator_(snapshot, history.series(), patterns, thresholds, growth_, out),
-        idle_(snapshot, options.previous_snapshot, history),
+        healthy_(snapshot, options.previous_snapshot, history, growth_),
         builder_(out, topics.size()) {}
 
   results::Growth run() && {
     for (std::size_t i = 0; i < topics_.size(); ++i) {
+      prefetch_after(i);
       history::TopicRecord& record = topics_.record(i);
-      const bool is_unchanged = idle_.is_unchanged(record);
-      if (is_unchanged && idle_.try_keep(record)) {
+      if (healthy_.try_carry_over(record)) {
         builder_.add(record.result);
-        ++out_.idle_topics;
+        ++out_.carried_topics;
         continue;
       }
       topics_.take_view(i, view_);
-      evaluate(record, is_unchanged);
+      evaluate(record);
     }
     std::move(builder_).finish(context_.snapshot);
     return std::move(growth_).finish(context_.snapshot, context_.evaluation, context_.thresholds, context_.store);
   }
 
  private:
+  // Carrying a topic over takes less time than fetching its record and its row from memory.
+  void prefetch_after(std::size_t index) {
+    constexpr std::size_t kDistance = 4;
+    if (index + 2 * kDistance >= topics_.size()) return;
+    topics_.record(index + 2 * kDistance).prefetch();
+    topics_.record(index + kDistance).result.prefetch();
+  }
+
   // Evaluates `view_`, and stores the history and the verdicts in `record`.
-  void evaluate(history::TopicRecord& record, bool is_unchanged) {
-    record.changed = false;
-    record.due_ms.reset();
+  void evaluate(history::TopicRecord& record) {
+    record.changed = record.has_new_traffic = false;
+    record.carry_over = {};
     const history::History::OpenTopic unpacked = updater_.observe(record, view_);
     // The history now has the consumers' identities, so the result need not store them again.
     for (model::CursorView& cursor : view_.cursors) cursor.consumer_identity.reset();
@@ -96,12 +110,16 @@ class AllTopicsEvaluator {
     const bool has_findings = !findings.empty();
     record.has_ledger_finding = evaluator_.result().needed_by_rule || std::ranges::any_of(findings, needs_inspection);
     record.has_subscription_warning = std::ranges::any_of(findings, is_subscription_warning);
+    if (omits_state_details_) omit_state_details(evaluator_.result(), findings);
     std::ranges::move(findings, std::back_inserter(out_.findings));
-    const bool has_new_history = updater_.store(record);
+    updater_.store(record);
 
-    const bool had_effect = has_new_samples || has_findings || has_new_history;
-    if (is_unchanged && !had_effect) record.due_ms = idle_.due_ms(view_, evaluator_.result(), unpacked.topic);
+    if (!has_new_samples && !has_findings)
+      record.carry_over = healthy_.prepare(view_, evaluator_.result(), unpacked.topic);
+    // The verdicts of a healthy topic have all that is current about its cursors. They point into `view_.cursors`.
+    if (record.carry_over.is_healthy) view_.cursors.swap(omitted_cursors_);
     record.result = builder_.add(evaluator_.result(), std::move(view_));
+    if (record.carry_over.is_healthy) view_.cursors.swap(omitted_cursors_);
   }
 
   // Lets the forecast record samples of `view_`. Returns whether it did.
@@ -113,14 +131,16 @@ class AllTopicsEvaluator {
 
   history::TopicSource& topics_;
   results::Evaluation& out_;
+  bool omits_state_details_;
   UpdateContext context_;
   const std::int64_t capacity_bytes_ = last_known_disk_capacity_bytes(context_.snapshot);
   history::History::PollUpdater updater_;
   GrowthSum growth_{context_.snapshot};
   TopicEvaluator evaluator_;
-  IdleTopics idle_;
+  HealthyTopics healthy_;
   results::Builder builder_;
-  model::TopicView view_;  // of the current topic
+  model::TopicView view_;                           // of the current topic
+  std::vector<model::CursorView> omitted_cursors_;  // empty between topics
 };
 
 void add_deleted_topics(const model::Snapshot& snapshot, history::History& history, results::Evaluation& evaluation) {

@@ -12,11 +12,14 @@
 namespace tidemark::detector {
 
 struct EvaluateOptions {
-  // The previous poll of the same cluster, with the same history and settings; see IdleTopics. If it is null, every
+  // The previous poll of the same cluster, with the same history and settings; see HealthyTopics. If it is null, every
   // topic is evaluated.
   const model::Snapshot* previous_snapshot = nullptr;
   // If it is not empty, no other cluster-wide rule runs. Used to speed up simulations.
   std::vector<model::RuleId> only_cluster_rules = {};
+  // Leaves out what only reports show, which is half of a leak's memory: the details of each verdict, and the finding
+  // that repeats its state, unless that is critical.
+  bool omits_state_details = false;
 };
 
 // Returns the state of every cursor and the problems found in one poll. Evaluation has three steps:

@@ -255,9 +255,9 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
   const auto min_age =
       find_namespace_override(thresholds_.overrides, evaluated.topic.ns).value_or(thresholds_.abandoned_after);
   result_.totals.topics.long_empty = is_long_empty(evaluated, result_.totals.topics, min_age) ? 1 : 0;
-  const bool has_own_projection = needs_own_projection(evaluated, result_.totals.topics, thresholds_);
+  result_.has_own_projection = needs_own_projection(evaluated, result_.totals.topics, thresholds_);
   result_.projection.reset();
-  if (has_own_projection) project_topic_growth(evaluated);
+  if (result_.has_own_projection) project_topic_growth(evaluated);
   const auto* trim = slowest_ ? &trim_ : nullptr;
   const results::TopicProjection* projection = result_.projection ? &*result_.projection : nullptr;
   const TopicContext context{snapshot_, *topic_,    thresholds_,   cursors_, result_.cursors,
@@ -270,7 +270,7 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
   add_retained_findings(context, findings_, out_);
   size_ = size_to_remember(*topic_, result_.totals.topics).value_or(evaluated.last_size);
   assign_backlog(evaluated, findings_, result_);
-  growth_.add(snapshot_, *topic_, has_own_projection, result_);
+  growth_.add(snapshot_, *topic_, result_);
   assign_storage_to_teams();
   const auto needs_topic = [&](const Rule* rule) { return rule->needs_topic != nullptr && rule->needs_topic(context); };
   result_.needed_by_rule = std::ranges::any_of(all_rules(), needs_topic);
@@ -421,8 +421,7 @@ void TopicEvaluator::assign_storage_to_teams() {
   auto of_topic = OwnerMatcher::find_owner_in_properties(nullptr, ns_properties_);
   if (!of_topic) of_topic = by_pattern({}, {});
   owners.acknowledged = of_topic.value_or("");
-  if (stored.backlog() == 0) return;
-  const auto* slowest = slowest_cursor(result_.cursors);
+  const auto* slowest = stored.backlog() > 0 ? slowest_cursor(result_.cursors) : nullptr;
   if (slowest != nullptr)
     owners.backlog = slowest->owner ? *slowest->owner : by_pattern(slowest->cursor, slowest->group).value_or("");
   if (owners.backlog.empty()) owners.backlog = owners.acknowledged;

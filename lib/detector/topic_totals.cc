@@ -9,13 +9,6 @@
 namespace tidemark::detector {
 namespace {
 
-// Converts messages per second to bytes per second. Returns 0 for negative or implausibly large rates.
-double to_bytes_per_second(double rate, double message_size) {
-  constexpr double kMaxRate = 1e15;
-  const auto bytes = rate * message_size;
-  return bytes > 0 && bytes < kMaxRate ? bytes : 0;
-}
-
 bool is_known_empty(const model::TopicView& topic) {
   if (topic.total_bytes) return *topic.total_bytes == 0;
   return !topic.ledgers.empty() &&
@@ -49,6 +42,12 @@ void add_traffic(const model::TopicView& topic, results::TopicTotals& totals) {
 }
 
 }  // namespace
+
+double to_bytes_per_second(double rate, double message_size) {
+  constexpr double kMaxRate = 1e15;
+  const auto bytes = rate * message_size;
+  return bytes > 0 && bytes < kMaxRate ? bytes : 0;
+}
 
 results::TopicTotals compute_topic_totals(const EvaluatedTopic& c) {
   const auto& topic = c.topic;

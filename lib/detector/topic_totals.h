@@ -6,6 +6,9 @@
 
 namespace tidemark::detector {
 
+// Converts messages per second to bytes per second. Returns 0 for negative or implausibly large rates.
+double to_bytes_per_second(double rate, double message_size);
+
 // Returns one topic's contribution to the cluster's topic counts, stored bytes and traffic rates.
 results::TopicTotals compute_topic_totals(const EvaluatedTopic& c);
 

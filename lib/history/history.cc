@@ -30,15 +30,12 @@ History::PollUpdater::PollUpdater(History& history, const model::Snapshot& snaps
   history_.erase_unwanted_consumer_data();
 }
 
-bool History::PollUpdater::store(TopicRecord& record) {
-  if (!has_history_) return false;
+void History::PollUpdater::store(TopicRecord& record) {
+  if (!has_history_) return;
   // The rule held_without_cursor gives the broker two retention checks to delete the ledgers of a deleted cursor.
   const std::chrono::seconds two_checks{2 * model::retention_check_seconds(snapshot_)};
   history_.drop_cursors(unpacked_topic_.cursors, snapshot_.at_ms, two_checks);
-  PackedHistory packed(unpacked_topic_);
-  const bool has_changed = !packed.has_same_content(record.history);
-  record.history = std::move(packed);
-  return has_changed;
+  record.history = PackedHistory(unpacked_topic_);
 }
 
 void History::PollUpdater::find_cursors(const model::TopicView& topic) {
@@ -255,8 +252,17 @@ SavedHistory History::save() {
   erase_unwanted_consumer_data();
   SavedHistory saved{.clock = clock_, .series = series_, .topics = {}, .consumer_erasures = consumer_erasures_};
   saved.topics.reserve(table_.size() + table_.unmonitored().size());
+  const std::span<TopicRecord* const> records = table_.sorted();
+  auto record = records.begin();
   for_each_packed([&](std::string_view topic, const PackedHistory& packed) {
-    saved.topics.push_back({std::string(topic), packed});
+    while (record != records.end() && (*record)->history.empty()) ++record;
+    const bool is_monitored = record != records.end() && &(*record)->history == &packed;
+    const results::TopicRow* result = is_monitored ? &(*record++)->result : nullptr;
+    if (result != nullptr && result->bytes()) {
+      saved.topics.emplace_back(*result, packed);
+    } else {
+      saved.topics.emplace_back(topic, packed);
+    }
   });
   return saved;
 }
@@ -274,10 +280,10 @@ void History::restore(SavedHistory saved) {
   TopicTable::HistoryByTopic& unmonitored = table_.unmonitored();
   unmonitored.clear();
   for (SavedTopic& topic : saved.topics) {
-    if (TopicRecord* record = table_.find(topic.name)) {
+    if (TopicRecord* record = table_.find(topic.name())) {
       record->history = std::move(topic.history);
     } else {
-      unmonitored.emplace_hint(unmonitored.end(), std::move(topic.name), std::move(topic.history));
+      unmonitored.emplace_hint(unmonitored.end(), topic.name(), std::move(topic.history));
     }
   }
 }

@@ -65,9 +65,8 @@ class History {
 
     // Unpacks the history in `record`, and adds `topic` to it. Call once per topic, in name order, and then store().
     OpenTopic observe(const TopicRecord& record, const model::TopicView& topic);
-    // Packs the history that observe() returned into `record`. Returns whether it has changed, apart from times that
-    // only advance with the poll.
-    bool store(TopicRecord& record);
+    // Packs the history that observe() returned into `record`.
+    void store(TopicRecord& record);
 
    private:
     // Fills `cursor_histories_` with the history of each of the topic's cursors.

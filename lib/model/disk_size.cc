@@ -29,11 +29,10 @@ std::int64_t size_on_disk(const Snapshot& snapshot, const TopicView& topic, std:
   return size_on_disk(bytes, entries, write_quorum);
 }
 
-std::int64_t max_size_on_disk(const TopicView& topic, std::int64_t bytes, std::int64_t write_quorum) {
+std::int64_t max_header_bytes(std::int64_t bytes, std::optional<double> message_bytes, std::int64_t write_quorum) {
   // If nothing was published since the topic was loaded, the messages can have any size.
-  const double message_bytes = topic.bytes_per_message().value_or(1);
-  const double messages = static_cast<double>(bytes) / message_bytes;
-  return size_on_disk(bytes, messages, write_quorum);
+  const double messages = static_cast<double>(bytes) / message_bytes.value_or(1);
+  return size_on_disk(bytes, messages, write_quorum) - size_on_disk(bytes, /*entries=*/0, write_quorum);
 }
 
 }  // namespace tidemark::model

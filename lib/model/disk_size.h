@@ -4,6 +4,7 @@
 // indexes. Arguments must not be negative. The functions are thread-safe.
 
 #include <cstdint>
+#include <optional>
 
 #include "model/snapshot.h"
 #include "model/stored_ledgers.h"
@@ -23,8 +24,8 @@ std::int64_t size_on_disk(const StoredLedger& ledger);
 // counts as 1. Only a ledger list shows the number of entries, so bytes in excess of that list get no headers.
 std::int64_t size_on_disk(const Snapshot& snapshot, const TopicView& topic, std::int64_t bytes);
 
-// Returns the most disk space that `bytes` of the topic's data can take if its entries are unknown. That is the case of
-// one message per entry. Producers that batch messages write fewer entries, and so fewer headers.
-std::int64_t max_size_on_disk(const TopicView& topic, std::int64_t bytes, std::int64_t write_quorum);
+// Returns the most disk space that the headers of `bytes` of a topic's data can take if its entries are unknown. That
+// is the case of one message per entry. Producers that batch messages write fewer entries, and so fewer headers.
+std::int64_t max_header_bytes(std::int64_t bytes, std::optional<double> message_bytes, std::int64_t write_quorum);
 
 }  // namespace tidemark::model

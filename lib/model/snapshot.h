@@ -185,6 +185,12 @@ struct TopicPolicies {
 // Whether a broker currently has the topic loaded.
 enum class Loaded { kUnknown, kYes, kNo };
 
+// Returns the mean message size from a topic's publish counters, or nullopt if nothing was published.
+inline std::optional<double> bytes_per_message(std::int64_t bytes_in, std::int64_t messages_in) {
+  if (messages_in <= 0 || bytes_in <= 0) return std::nullopt;
+  return static_cast<double>(bytes_in) / static_cast<double>(messages_in);
+}
+
 // What the admin API reports about one partition or non-partitioned topic, merged from several responses.
 struct TopicView {
   std::string name;
@@ -278,8 +284,7 @@ struct TopicView {
   bool has_size() const { return total_bytes || !ledgers.empty() || modified_ms; }
   // Returns the mean message size since the topic was loaded, or nullopt if nothing was published.
   std::optional<double> bytes_per_message() const {
-    if (messages_in.value_or(0) <= 0 || bytes_in.value_or(0) <= 0) return std::nullopt;
-    return static_cast<double>(*bytes_in) / static_cast<double>(*messages_in);
+    return model::bytes_per_message(bytes_in.value_or(0), messages_in.value_or(0));
   }
 };
 

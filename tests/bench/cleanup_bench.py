@@ -8,26 +8,11 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
-from support.fake_broker import Broker, Subscription, Topic  # noqa: E402
+from bench.indexed_broker import IndexedBroker  # noqa: E402
+from support.fake_broker import Subscription, Topic  # noqa: E402
 from support.program import CLEANUP_BINARY, Folder, run  # noqa: E402
 
 TOPICS, PER_TOPIC, MAX_MB = 900, 50, 300
-
-
-class IndexedBroker(Broker):
-    """Answers a request about one topic without searching all of them."""
-
-    def narrowed(self, path):
-        parts = path.split("/")
-        view = object.__new__(Broker)
-        vars(view).update(vars(self), topics=[self.topics[int(parts[6])]] if len(parts) > 7 else self.topics)
-        return view
-
-    def response_for(self, path):
-        return self.narrowed(path).response_for(path)
-
-    def remove(self, path):
-        return self.narrowed(path).remove(path)
 
 
 def main():

@@ -38,6 +38,8 @@ Result<std::string> read_plan_bytes(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
   if (!file) return failure();
   std::string bytes;
+  if (std::error_code unknown; const std::uintmax_t size = std::filesystem::file_size(path, unknown))
+    bytes.reserve(size <= kMaxPlanBytes ? size : 0);
   std::vector<char> piece(std::size_t{1} << 16);
   while (file) {
     file.read(piece.data(), std::ssize(piece));

@@ -116,8 +116,7 @@ void drop_bookie_problems(PollResult& result) {
   });
 }
 
-Result<PollResult> scan_once(const ClusterSettings& given, const inventory::Filter& filter, OnInterrupt on_interrupt,
-                             const advice::Invocation& invocation) {
+Result<PollResult> scan_once(const ClusterSettings& given, const inventory::Filter& filter, const ScanOptions& scan) {
   const config::Settings& settings = given.all;
   boost::asio::io_context io(1);
   boost::asio::thread_pool pool(1);
@@ -128,7 +127,8 @@ Result<PollResult> scan_once(const ClusterSettings& given, const inventory::Filt
   MonitorOptions options;
   options.single_scan = true;
   options.filter = filter;
-  options.invocation = invocation;
+  options.invocation = scan.invocation;
+  options.omits_state_details = scan.omits_state_details;
   options.observer = &progress;
   auto monitor = ClusterMonitor::create(io.get_executor(), pool, settings, given.cluster, metrics, options);
   if (!monitor) return monitor.error();
@@ -143,7 +143,7 @@ Result<PollResult> scan_once(const ClusterSettings& given, const inventory::Filt
   });
   progress.hide();
   result.interrupted = interrupted;
-  if (interrupted && on_interrupt == OnInterrupt::kReturnPartial && result.any_broker_responded() &&
+  if (interrupted && scan.on_interrupt == OnInterrupt::kReturnPartial && result.any_broker_responded() &&
       result.evaluation->coverage.listed > 0)
     return result;
   if (interrupted) return Error{Errc::kCancelled, "scan interrupted; no results"};

@@ -17,12 +17,17 @@ std::string unreachable_cluster_reason(const PollResult& result);
 // What a scan does on SIGINT or SIGTERM.
 enum class OnInterrupt { kFail, kReturnPartial };
 
+struct ScanOptions {
+  OnInterrupt on_interrupt = OnInterrupt::kFail;
+  advice::Invocation invocation = {};  // supplies the arguments of the commands that findings suggest
+  bool omits_state_details = false;    // see detector::EvaluateOptions
+};
+
 // Polls and evaluates a cluster once. Reads history from the daemon's state file if there is one, and shows progress if
 // stderr is a terminal. Returns kNetwork if the topics cannot be listed, kConfig if nothing matches `filter`, and
 // kCancelled if interrupted. With kReturnPartial, an interrupted scan fails only if it has not found any topics yet.
-// `invocation` supplies the arguments of the commands that findings suggest.
 Result<PollResult> scan_once(const ClusterSettings& given, const inventory::Filter& filter,
-                             OnInterrupt on_interrupt = OnInterrupt::kFail, const advice::Invocation& invocation = {});
+                             const ScanOptions& scan = {});
 
 // Returns whether scan_once() can use history, from a state file or from Prometheus.
 inline bool has_history_source(const config::Settings& settings) {

@@ -26,7 +26,9 @@ bool failed_without_cancellation(const std::optional<Error>& problem) {
   return problem && problem->code() != Errc::kCancelled;
 }
 
-inventory::Options apply_monitor_options(inventory::Options options, const MonitorOptions& overrides) {
+inventory::Options apply_monitor_options(inventory::Options options, const config::Settings& settings,
+                                         const MonitorOptions& overrides) {
+  if (!overrides.serving) options.memory = inventory::MemoryBudget::for_command(settings.memory.max_bytes);
   options.single_scan = overrides.single_scan;
   options.compact_command = overrides.invocation.compact(advice::DryRun::kNo).text();
   if (overrides.filter.has_place()) {
@@ -35,7 +37,6 @@ inventory::Options apply_monitor_options(inventory::Options options, const Monit
     options.filter.only_topics = overrides.filter.only_topics;
   }
   options.filter.current_consumers = overrides.filter.current_consumers;
-  if (!overrides.serving) options.memory = {};
   const auto scale = [&](Duration length) {
     return Duration{static_cast<std::int64_t>(static_cast<double>(length.count()) * overrides.time_scale)};
   };
@@ -116,6 +117,7 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
                                Configuration configuration)
     : pool_(pool),
       is_daemon_(options.serving),
+      omits_state_details_(options.omits_state_details),
       address_(configuration.connection.identity()),
       invocation_(options.invocation),
       thresholds_(std::move(configuration.thresholds)),
@@ -127,9 +129,9 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
       restore_interval_(settings.restore.interval),
       fetcher_(io, *client_, configuration.connection.credentials, configuration.connection.seed,
                configuration.connection.broker_hosts, configuration.connection.bookies, settings.poll),
-      inventory_(
-          apply_monitor_options(inventory_options_from_settings(settings, cluster, configuration.connection), options),
-          history_.table()),
+      inventory_(apply_monitor_options(inventory_options_from_settings(settings, cluster, configuration.connection),
+                                       settings, options),
+                 history_.table()),
       observer_(metrics),
       poller_(io, fetcher_, inventory_, options.observer != nullptr ? *options.observer : observer_,
               {.time_budget = settings.poll.interval * 9 / 10,
@@ -239,7 +241,8 @@ void ClusterMonitor::reconfigure_topics(const NamespaceSelection& namespaces) {
 
 void ClusterMonitor::evaluate(PollResult& result) {
   assert(polling_ && pool_.get_executor().running_in_this_thread());
-  const detector::EvaluateOptions options{.previous_snapshot = previous_snapshot_.get()};
+  const detector::EvaluateOptions options{.previous_snapshot = previous_snapshot_.get(),
+                                          .omits_state_details = omits_state_details_};
   result.evaluation = std::make_shared<const results::Evaluation>(
       detector::evaluate(*result.snapshot, inventory_.topics(), history_, patterns_, thresholds_, options));
   if (is_daemon_) {

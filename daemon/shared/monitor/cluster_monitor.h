@@ -51,9 +51,9 @@ struct PollResult {
 // ClusterMonitor options that are set by the subcommand, such as `scan` or `serve`, and not by the configuration.
 struct MonitorOptions {
   bool single_scan = false;  // True if the cluster is polled only once, as by `tidemark scan`.
-  // True in the daemon. memory.max_bytes then applies, and no step of a poll may block the I/O thread, which serves
-  // HTTP.
+  // True in the daemon. No step of a poll may then block the I/O thread, which serves HTTP.
   bool serving = false;
+  bool omits_state_details = false;  // see detector::EvaluateOptions
   inventory::Filter filter;
   collect::Observer* observer = nullptr;  // If set, replaces the observer that records the request metrics.
   Duration retry_time{0};                 // How long a poll may run past its time limit to retry failed requests.
@@ -158,6 +158,7 @@ class ClusterMonitor {
 
   boost::asio::thread_pool& pool_;
   bool is_daemon_;
+  bool omits_state_details_;
   std::string address_;
   advice::Invocation invocation_;
   detector::Thresholds thresholds_;

@@ -90,6 +90,7 @@ history::HistoryOptions history_options_from_settings(const config::Settings& se
   history::HistoryOptions options;
   options.rhythm_merge = settings.detect.rhythm_merge;
   options.lag_window = settings.detect.lag_window;
+  options.lag_floor = settings.detect.lag_floor;
   options.remember_consumers = settings.poll.remember_consumers;
   options.metadata_keys = config::named_metadata_keys(settings.owners);
   options.max_removed = budget.max_removed();

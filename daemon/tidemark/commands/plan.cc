@@ -79,7 +79,7 @@ Result<ClusterSettings> load_plan_settings(const PlanArguments& command) {
 
 Result<PlanInput> scan_cluster(const ClusterSettings& settings, const inventory::Filter& filter) {
   if (settings.cluster.shards > 1) std::cerr << "tidemark: The plan covers only the namespaces of this shard.\n";
-  auto result = scan_once(settings, filter);
+  auto result = scan_once(settings, filter, {.omits_state_details = true});
   if (!result) return result.error();
   drop_bookie_problems(*result);
   for (const auto& line : result->problem_lines()) print_note(line);
@@ -274,6 +274,11 @@ int run(const PlanArguments& command) {
   if (const auto checked = check_plan_output(output, command.out); !checked) return fail(checked.error());
   auto input = recorded ? replay_recording(command, settings, filter) : scan_cluster(*given, filter);
   if (!input) return recorded ? report_replay_error(input.error()) : fail(input.error());
+  if (!input->snapshot->untracked.is_empty()) {
+    return fail(Error{Errc::kConfig,
+                      "the topics do not fit in memory.max_bytes, so no plan was written. Raise it with --set "
+                      "memory.max_bytes=SIZE, or select fewer topics with --tenant or --namespace"});
+  }
 
   const auto status = [&]() -> int {
     return input->has_failed_reads || !input->failed_checks.empty() ? kPartial : kClean;

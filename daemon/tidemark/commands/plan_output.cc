@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cstddef>
 #include <filesystem>
+#include <functional>
+#include <ostream>
 #include <system_error>
 
 #include "base/units.h"
@@ -43,10 +45,11 @@ Result<cleanup::Plan> read_replaced_plan(PlanOutput output, const std::string& f
   return plan;
 }
 
-Result<void> replace_plan(const cleanup::Plan& replaced, const std::string& text, const std::string& file) {
+Result<void> replace_plan(const cleanup::Plan& replaced, const std::string& file,
+                          const std::function<void(std::ostream&)>& write) {
   OutputFile out;
   if (Result<void> opened = out.open(file, OutputFile::Mode::kAtomic); !opened) return opened;
-  out.stream() << text;
+  write(out.stream());
   if (Result<void> finished = out.finish(); !finished) return finished;
   const auto approved = std::ranges::count(replaced.groups, cleanup::Answer::kApproved, &cleanup::PlannedGroup::answer);
   if (approved > 0) {
@@ -68,7 +71,8 @@ Result<void> write_plan_file(cleanup::Plan& plan, const std::string& file) {
   const Result<cleanup::Plan> replaced = read_replaced_plan(PlanOutput::kPlanFile, file);
   if (!replaced) return replaced.error();
   cleanup::carry_over_keeps(*replaced, plan);
-  if (Result<void> written = replace_plan(*replaced, cleanup::plan_yaml(plan), file); !written) return written;
+  const auto write = [&](std::ostream& out) { cleanup::write_plan_yaml(plan, out); };
+  if (Result<void> written = replace_plan(*replaced, file, write); !written) return written;
   const std::size_t keeps = cleanup::count_keeps(plan);
   if (keeps == 0) return {};
   std::string note = fmt::format("Carried over {} from the previous {}.", counted(keeps, "keep"), file);
@@ -82,7 +86,7 @@ Result<void> write_plan_file(cleanup::Plan& plan, const std::string& file) {
 Result<void> write_plan_report(const std::string& text, const std::string& file) {
   const Result<cleanup::Plan> replaced = read_replaced_plan(PlanOutput::kReport, file);
   if (!replaced) return replaced.error();
-  return replace_plan(*replaced, text, file);
+  return replace_plan(*replaced, file, [&](std::ostream& out) { out << text; });
 }
 
 }  // namespace tidemark::daemon

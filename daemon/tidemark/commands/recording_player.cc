@@ -30,6 +30,7 @@ class Player {
         patterns_(std::move(patterns)),
         history_(history_options_from_settings(settings)) {
     options_.replay = true;
+    options_.memory = inventory::MemoryBudget::for_command(settings.memory.max_bytes);
     options_.seed = "recording";
     options_.interval = settings.poll.interval;
     options_.remember_consumers = settings.poll.remember_consumers;

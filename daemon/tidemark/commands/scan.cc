@@ -18,7 +18,7 @@ int run(const ScanArguments& arguments) {
   // An interrupted scan must not print metrics, because Prometheus would treat the missing findings as resolved.
   const bool needs_all = arguments.output.format == "prometheus";
   const auto result = scan_once(*settings, inventory::Filter::covering(*selection),
-                                needs_all ? OnInterrupt::kFail : OnInterrupt::kReturnPartial, arguments.invocation);
+                                {needs_all ? OnInterrupt::kFail : OnInterrupt::kReturnPartial, arguments.invocation});
   if (!result) return fail(result.error());
   const auto problems = result->problem_lines();
   if (arguments.output.format != "table") {

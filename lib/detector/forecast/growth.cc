@@ -37,6 +37,11 @@ double bytes_without_growth_model(const results::TopicTotals& totals) {
   return static_cast<double>(totals.disk_bytes_of(backlog) + totals.disk_bytes(Cause::kCompacted));
 }
 
+// Returns the disk space that a cursor whose position is unknown may hold.
+std::int64_t possible_backlog_bytes(const results::TopicTotals& totals) {
+  return totals.disk_bytes_of(totals.stored.backlog() + totals.stored[model::Cause::kUnread]);
+}
+
 }  // namespace
 
 std::span<const double> forecast_days() {
@@ -66,28 +71,32 @@ void add_projected_growth(const results::TopicProjection& topic, double factor, 
   }
 }
 
-void GrowthSum::add(const model::Snapshot& snapshot, const model::TopicView& view, bool has_own_projection,
-                    results::Topic& topic) {
+void GrowthSum::add(const model::Snapshot& snapshot, const model::TopicView& view, results::Topic& topic) {
   const results::TopicTotals& totals = topic.totals.topics;
-  topic.is_projected = has_own_projection || add_to_pool(snapshot, view, totals);
+  if (!topic.has_own_projection) add_to_pool(snapshot, view.classic_name(), view.ns, view.bytes_in.value_or(0), totals);
   double unknown_bytes = std::max(add_unread_data(snapshot, topic), bytes_without_growth_model(totals));
   if (topic.projection) {
     pools_[view.ns].exclude(totals, topic.projection->traffic.bytes_per_day);
     add_projection(*topic.projection, view.ns, topic.name, topic.cursors);
-  } else if (has_own_projection) {
+  } else if (topic.has_own_projection) {
     pools_[view.ns].exclude(totals, totals.published_bytes_per_second * kSecondsPerDay);
     unknown_bytes = static_cast<double>(totals.disk_bytes());
   }
   growth_.unknown_bytes += unknown_bytes;
 }
 
-bool GrowthSum::add_to_pool(const model::Snapshot& snapshot, const model::TopicView& topic,
-                            const results::TopicTotals& totals) {
-  if (totals.published_bytes_per_second <= 0 || totals.stored.retained() == 0) return false;
-  const std::optional<model::Retention> retention = model::effective_retention(snapshot, topic).value;
-  if (!retention) return false;
-  pools_[topic.ns].add(totals, *retention, static_cast<double>(topic.bytes_in.value_or(0)));
-  return true;
+void GrowthSum::add_healthy(const model::Snapshot& snapshot, const history::ReportedTopic& topic,
+                            const results::TopicTotals& totals, bool has_unread_backlog) {
+  add_to_pool(snapshot, topic.name, topic.ns, topic.bytes_in, totals);
+  const double unread_bytes = has_unread_backlog ? add_unread_bytes(topic.name, possible_backlog_bytes(totals)) : 0;
+  growth_.unknown_bytes += std::max(unread_bytes, bytes_without_growth_model(totals));
+}
+
+void GrowthSum::add_to_pool(const model::Snapshot& snapshot, std::string_view name, const std::string& ns,
+                            std::int64_t bytes_in, const results::TopicTotals& totals) {
+  if (totals.published_bytes_per_second <= 0 || totals.stored.retained() == 0) return;
+  const std::optional<model::Retention> retention = model::effective_retention(snapshot, name).value;
+  if (retention) pools_[ns].add(totals, *retention, static_cast<double>(bytes_in));
 }
 
 double GrowthSum::add_unread_data(const model::Snapshot& snapshot, const results::Topic& topic) {
@@ -99,13 +108,15 @@ double GrowthSum::add_unread_data(const model::Snapshot& snapshot, const results
   // Without the retention policy, a projection assumes that there is none.
   const bool lacks_retention = topic.projection && !model::effective_retention(snapshot, topic.name).value;
   if (!lacks_retention && std::ranges::none_of(topic.cursors, is_unread)) return 0;
+  return add_unread_bytes(topic.name, lacks_retention ? totals.disk_bytes() : possible_backlog_bytes(totals));
+}
 
-  const std::int64_t stored = totals.stored.backlog() + totals.stored[model::Cause::kUnread];
-  const auto bytes = static_cast<double>(lacks_retention ? totals.disk_bytes() : totals.disk_bytes_of(stored));
+double GrowthSum::add_unread_bytes(std::string_view topic, std::int64_t disk_bytes) {
+  const auto bytes = static_cast<double>(disk_bytes);
   growth_.unread_bytes += bytes;
   if (bytes > largest_unread_bytes_) {
     largest_unread_bytes_ = bytes;
-    growth_.largest_unread_topic = topic.name;
+    growth_.largest_unread_topic = topic;
   }
   return bytes;
 }

@@ -10,6 +10,7 @@
 #include "detector/forecast/constants.h"
 #include "detector/forecast/topic_pools.h"
 #include "detector/thresholds.h"
+#include "history/record/reported_topic.h"
 #include "history/series/time_series_store.h"
 #include "model/results/evaluation.h"
 
@@ -28,10 +29,14 @@ class GrowthSum {
   // Growth::gained_bytes is costly and only used for disk forecasts, so it stays 0 if the snapshot has no bookies.
   explicit GrowthSum(const model::Snapshot& snapshot) : has_bookies_(!snapshot.bookies.empty()) {}
 
-  // Adds a topic whose bytes have their causes, and sets its `is_projected` and the growth of what its cursors hold.
-  // `has_own_projection` is needs_own_projection(). If such a topic has no `projection`, its growth is unknown.
-  void add(const model::Snapshot& snapshot, const model::TopicView& view, bool has_own_projection,
-           results::Topic& topic);
+  // Adds a topic whose bytes have their causes, and sets the growth of what its cursors hold. If it should have its own
+  // projection but has none, its growth is unknown.
+  void add(const model::Snapshot& snapshot, const model::TopicView& view, results::Topic& topic);
+
+  // Does the same as add() for a topic that was not evaluated, and has no projection. `has_unread_backlog` is true if a
+  // cursor may have a backlog. Its position is unknown.
+  void add_healthy(const model::Snapshot& snapshot, const history::ReportedTopic& topic,
+                   const results::TopicTotals& totals, bool has_unread_backlog);
 
   // Returns the total growth, and records the namespaces' traffic in `store`. `evaluation` must have the totals of all
   // topics.
@@ -42,10 +47,12 @@ class GrowthSum {
   // Identifies a GrowthSource by cause, permanence, namespace, subscription group and topic.
   using SourceKey = std::tuple<model::Cause, results::Permanence, std::string, std::string, std::string>;
 
-  // Pools a topic if it has retained data and a publish rate. Returns whether it has.
-  bool add_to_pool(const model::Snapshot& snapshot, const model::TopicView& topic, const results::TopicTotals& totals);
+  // Pools a topic if it has retained data and a publish rate.
+  void add_to_pool(const model::Snapshot& snapshot, std::string_view name, const std::string& ns, std::int64_t bytes_in,
+                   const results::TopicTotals& totals);
   // Counts the data whose growth is unknown because something was not read, and returns its size.
   double add_unread_data(const model::Snapshot& snapshot, const results::Topic& topic);
+  double add_unread_bytes(std::string_view topic, std::int64_t disk_bytes);
   void add_projection(results::TopicProjection topic, const std::string& ns, std::string_view name,
                       std::span<model::CursorVerdict> cursors);
 

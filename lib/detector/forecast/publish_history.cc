@@ -18,10 +18,14 @@ constexpr SeriesTable kSummedBytesIn{"summed bytes in"};
 
 }  // namespace
 
+std::int64_t min_recorded_topic_bytes(std::int64_t capacity_bytes) {
+  return rounded(kMinRecordedTopicShare * static_cast<double>(capacity_bytes));
+}
+
 void observe_published(const model::Snapshot& snapshot, const model::TopicView& topic, std::int64_t capacity_bytes,
                        Duration window, history::TimeSeriesStore& store) {
   constexpr auto kLow = history::TimeSeriesStore::Priority::kLow;
-  const auto min_bytes = rounded(kMinRecordedTopicShare * static_cast<double>(capacity_bytes));
+  const auto min_bytes = min_recorded_topic_bytes(capacity_bytes);
   if (min_bytes == 0 || topic.bytes_in < 0 || is_newer(snapshot.at_ms, topic.broker_stats_at_ms)) return;
   const auto* sum = store.find(kSummedBytesIn.name(topic.name));
   const bool is_busy = sum != nullptr && sum->last_value() - sum->first().value >= min_bytes;

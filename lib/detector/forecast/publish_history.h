@@ -11,6 +11,9 @@
 
 namespace tidemark::detector {
 
+// Returns the size from which observe_published() records a topic, or 0 if it records none. Thread-safe.
+std::int64_t min_recorded_topic_bytes(std::int64_t capacity_bytes);
+
 // Records the topic's published bytes, and keeps the samples for `window`. Recording starts when an inspected topic
 // holds 0.1% of `capacity_bytes`, the size of all disks. It ends when the topic neither holds nor publishes that much.
 // Does nothing if the capacity is 0. Needs exclusive access to `store`.

@@ -42,10 +42,12 @@ model::Finding& RuleOutput::add_bookie_status(const model::BookieView& bookie) {
 
 void for_each_needed_topic(const results::Evaluation& evaluation,
                            const std::function<void(const model::TopicView&, const results::Topic&)>& visit) {
-  evaluation.for_each_topic_where(&results::TopicFlags::needed_by_rule, [&](const results::Topic& topic) {
-    const std::shared_ptr<const model::TopicView> view = evaluation.find_view(topic.name);
-    visit(*view, topic);
-  });
+  evaluation.for_each_topic_where([](const results::TopicFlags& flags) { return flags.needed_by_rule; },
+                                  [&](const results::Topic& topic) {
+                                    const std::shared_ptr<const model::TopicView> view =
+                                        evaluation.find_view(topic.name);
+                                    visit(*view, topic);
+                                  });
 }
 
 }  // namespace tidemark::detector

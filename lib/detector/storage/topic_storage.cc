@@ -58,14 +58,6 @@ const CursorVerdict* slowest_by(std::span<const CursorVerdict> cursors, bool pos
 
 std::int64_t bytes_on_bookies(const model::LedgerSums& sums) { return sums.bytes - sums.offloaded_bytes; }
 
-// Without the ledger list, acknowledged data is assumed to be kept by retention if there is such a policy. Otherwise
-// the broker deletes closed ledgers within minutes, so the data is in a ledger that is still in use.
-Cause cause_by_policy(const EvaluatedTopic& c) {
-  const auto retention = model::effective_retention(c.snapshot, c.topic).value;
-  if (!retention) return Cause::kUnread;
-  return model::retains_acknowledged_data(*retention) ? Cause::kRetention : Cause::kOpenLedger;
-}
-
 // The bytes on the bookies that follow a position, and those that precede it in the same ledger.
 struct BytesAroundPosition {
   std::int64_t backlog = 0;
@@ -102,7 +94,8 @@ void assign_causes_from_ledgers(const EvaluatedTopic& c, const BytesAroundPositi
   const auto deletable = held.deletable - held.deletable_offloaded + held.boundary;
   const auto closed = bytes_on_bookies(c.topic.ledgers.sums()) - slowest.backlog - slowest.acknowledged;
   bytes.take(Cause::kRetention, retained);
-  bytes.take(cause_by_policy(c), closed - retained - deletable, true);  // ledgers whose close time or policy is unknown
+  bytes.take(cause_by_policy(c.snapshot, c.topic), closed - retained - deletable,
+             true);  // ledgers whose close time or policy is unknown
   // Assign the deletable ledgers last, so that they get fewer bytes if the broker has deleted some of them since the
   // ledger list was read.
   const auto in_use = slowest.in_last_ledger ? Cause::kOpenLedger : Cause::kPartialLedger;
@@ -174,19 +167,13 @@ results::StoredBytes split_bytes_by_cause(const EvaluatedTopic& c, std::int64_t 
     bytes.take(Cause::kOpenLedger, bytes.left);
   } else {
     // Without the broker's backlog size, a cursor whose position is unknown may need any of the remaining bytes.
-    bytes.take(reported_backlog ? cause_by_policy(c) : Cause::kUnread, bytes.left, true);
+    bytes.take(reported_backlog ? cause_by_policy(c.snapshot, c.topic) : Cause::kUnread, bytes.left, true);
   }
   const std::optional<model::Retention> retention =
       bytes.stored[Cause::kOpenLedger] > 0 ? model::effective_retention(c.snapshot, c.topic).value : std::nullopt;
   if (retention && keeps_open_ledger(*retention, total))
     bytes.stored[Cause::kRetention] += std::exchange(bytes.stored[Cause::kOpenLedger], 0);
   return bytes.stored;
-}
-
-// Returns the most disk space that the headers of `bytes` of the topic's data can take.
-std::int64_t max_header_bytes(const model::TopicView& topic, std::int64_t bytes, std::int64_t write_quorum) {
-  const std::int64_t without_headers = model::size_on_disk(bytes, /*entries=*/0, write_quorum);
-  return model::max_size_on_disk(topic, bytes, write_quorum) - without_headers;
 }
 
 // Sets the disk space that the topic takes in addition to `totals.stored`.
@@ -206,12 +193,19 @@ void add_copies_and_headers(const EvaluatedTopic& c, results::TopicTotals& total
   totals.extra_compacted_bytes = compacted_on_disk - compacted_bytes;
 
   const std::int64_t unlisted_bytes = std::max<std::int64_t>(0, ledger_bytes - topic.ledgers.sums().bytes);
-  totals.max_uncounted_header_bytes = max_header_bytes(topic, unlisted_bytes, write_quorum);
+  totals.max_uncounted_header_bytes = model::max_header_bytes(unlisted_bytes, topic.bytes_per_message(), write_quorum);
   if (topic.compacted_entries == 0)
-    totals.max_uncounted_header_bytes += max_header_bytes(topic, compacted_bytes, compacted_quorum);
+    totals.max_uncounted_header_bytes +=
+        model::max_header_bytes(compacted_bytes, topic.bytes_per_message(), compacted_quorum);
 }
 
 }  // namespace
+
+Cause cause_by_policy(const model::Snapshot& snapshot, const model::TopicView& topic) {
+  const auto retention = model::effective_retention(snapshot, topic).value;
+  if (!retention) return Cause::kUnread;
+  return model::retains_acknowledged_data(*retention) ? Cause::kRetention : Cause::kOpenLedger;
+}
 
 Cause unassigned_cause(const CursorVerdict& verdict) {
   if (verdict.kind == model::CursorKind::kReplicator) return Cause::kActiveReplication;

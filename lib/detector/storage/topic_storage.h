@@ -38,6 +38,10 @@ void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals);
 // `totals` must be as add_storage() has left them.
 std::optional<history::StoredSize> size_to_remember(const model::TopicView& topic, const results::TopicTotals& totals);
 
+// Returns the cause of acknowledged data if the ledger list is unknown. That is retention if there is such a policy.
+// Otherwise the broker deletes closed ledgers within minutes, so the data is in a ledger that is still in use.
+model::Cause cause_by_policy(const model::Snapshot& snapshot, const model::TopicView& topic);
+
 // Returns the cause under which add_storage() counts the backlog of a topic whose slowest cursor is `verdict`. If that
 // cursor needs attention, assign_backlog() then divides those bytes.
 model::Cause unassigned_cause(const model::CursorVerdict& verdict);

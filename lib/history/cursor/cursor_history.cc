@@ -45,7 +45,7 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
   if (is_new_position) verdict.stuck_since_ms = {};
   const auto reset = cursor_ledger.observe(seen, move);
   dispatch.observe(seen);
-  backlog.observe(seen, move.entries != 0, options.lag_window);
+  backlog.observe(seen, move.entries != 0, options.lag_window, options.lag_floor);
 
   auto use = later_use({visit.consumer_present_ms, visit.consumer_present_ms}, later_use(move.use, reset));
   if (use.latest) {

@@ -22,6 +22,7 @@ namespace tidemark::history {
 struct HistoryOptions {
   Duration rhythm_merge = config::Detect{}.rhythm_merge;  // pauses in activity up to this length are ignored
   Duration lag_window = config::Detect{}.lag_window;
+  Duration lag_floor = config::Detect{}.lag_floor;
   Duration keep_removed{30LL * 24 * 3600000};  // how long unmonitored topics and unused time series are remembered
   bool remember_consumers = true;              // if false, the saved last consumers are erased
   model::MetadataKeys metadata_keys = {};  // other metadata of the saved last consumers is erased, except for the owner

@@ -4,9 +4,12 @@
 #include <cassert>
 #include <functional>
 #include <iterator>
+#include <limits>
 #include <utility>
 
 #include "base/name_lookup.h"
+#include "history/topic/growth.h"
+#include "history/topic/in_flight.h"
 #include "model/names.h"
 
 namespace tidemark::history {
@@ -58,6 +61,23 @@ bool lists_same_consumers(const pulsar::BrokerStatsTopic& before, const pulsar::
   return std::ranges::equal(before.subscriptions, now.subscriptions, [](const auto& a, const auto& b) {
     return a.consumers == b.consumers && a.connected_ms == b.connected_ms && a.name == b.name;
   });
+}
+
+// Whether the responses differ only as those of a topic do whose clients keep publishing and consuming.
+bool differs_only_in_traffic(const pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now) {
+  const auto is_alike = [](const auto& a, const auto& b) {
+    const bool has_same_clients = a.name == b.name && a.consumers == b.consumers && a.connected_ms == b.connected_ms;
+    const bool has_same_flags =
+        a.has_expired == b.has_expired && a.load.blocked_on_unacked == b.load.blocked_on_unacked;
+    return has_same_clients && has_same_flags && a.type == b.type && b.backlog_entries >= 0;
+  };
+  const auto rises = [&](auto counter) { return 0 <= before.*counter && before.*counter <= now.*counter; };
+  using Stats = pulsar::BrokerStatsTopic;
+  if (!rises(&Stats::messages_in) || !rises(&Stats::bytes_in) || !rises(&Stats::storage_bytes)) return false;
+  if (now.publishers <= 0 || now.publishers != before.publishers || now.replicators != before.replicators) return false;
+  return std::ranges::equal(before.subscriptions, now.subscriptions, is_alike) &&
+         explains_growth(now.messages_in - before.messages_in, now.bytes_in - before.bytes_in,
+                         now.storage_bytes - before.storage_bytes);
 }
 
 // Whether any of the cursors belongs to a subscription, the only kind of cursor that broker stats list.
@@ -137,9 +157,11 @@ void ReportedTopic::count_topic_load(OptionalTime before, TimeMs at) {
 
 void ReportedTopic::update_backlog_floors(const pulsar::BrokerStatsTopic* before, const pulsar::BrokerStatsTopic& now,
                                           TimeMs at) {
+  constexpr float kSecondsThatCannotBeStuck = 2;  // the slowest cursor has just advanced
+  backlog_since_ms = std::nullopt;
+  if (backlog_seconds <= kSecondsThatCannotBeStuck) return backlog_floors.reset();
   const auto previous = backlog_floors.unpack();
   std::vector<BacklogFloor> floors;
-  backlog_since_ms = std::nullopt;
   for (std::size_t i = 0; i < now.subscriptions.size(); ++i) {
     const auto& subscription = now.subscriptions[i];
     if (subscription.consumers.value_or(0) == 0 || subscription.backlog_entries <= 0) continue;
@@ -155,6 +177,24 @@ void ReportedTopic::update_backlog_floors(const pulsar::BrokerStatsTopic* before
   backlog_floors = floors;
 }
 
+void ReportedTopic::store_traffic(const pulsar::BrokerStatsTopic& response) {
+  std::int64_t most_entries = 0;
+  double dispatched = 0;
+  for (const pulsar::BrokerStatsSubscription& subscription : response.subscriptions) {
+    most_entries = std::max(most_entries, subscription.backlog_entries);
+    dispatched += std::max(0.0, subscription.load.rate_out);
+  }
+  constexpr double kMaxRate = std::numeric_limits<float>::max();
+  rate_in = static_cast<float>(std::clamp(response.rate_in, 0.0, kMaxRate));
+  rate_out = static_cast<float>(std::min(dispatched, kMaxRate));
+  backlog_seconds = history::backlog_seconds(
+      {response.rate_in, response.messages_in, response.bytes_in, response.backlog_bytes}, most_entries);
+  backlog_bytes = std::max<std::int64_t>(0, response.backlog_bytes);
+  storage_bytes = std::max<std::int64_t>(0, response.storage_bytes);
+  messages_in = response.messages_in;
+  bytes_in = response.bytes_in;
+}
+
 bool ReportedTopic::ingest_broker_stats(pulsar::BrokerStatsTopic response, const std::string& broker, TimeMs at,
                                         Duration age, std::string_view json, const model::MetadataKeys& metadata_keys) {
   bool inspect = false;
@@ -163,10 +203,12 @@ bool ReportedTopic::ingest_broker_stats(pulsar::BrokerStatsTopic response, const
   restored.modify([&](RestoredTopic& saved) { std::erase_if(saved.cursors, is_listed); });
   thread_local pulsar::BrokerStatsTopic buffer;  // reused to avoid allocations
   const auto* before = broker_stats.response.unpack(buffer);
+  const bool has_same_clients = before != nullptr && differs_only_in_traffic(*before, response);
   if (before != nullptr) {
     const bool reloaded = response.bytes_in < before->bytes_in || response.messages_in < before->messages_in;
     if (reloaded) count_topic_load(broker_stats.at_ms - age, at);
-    if (idle_subscription_deleted(*before, response)) mutable_rare().subscription_deletion_seen_ms = at;
+    if (!has_same_clients && idle_subscription_deleted(*before, response))
+      mutable_rare().subscription_deletion_seen_ms = at;
     const bool storage_freed = is_within(kWatchAfterDeletion, rare().subscription_deletion_seen_ms, at) &&
                                response.storage_bytes < before->storage_bytes;
     // A change in the broker stats triggers an internalStats request only if there is an earlier internalStats response
@@ -185,20 +227,22 @@ bool ReportedTopic::ingest_broker_stats(pulsar::BrokerStatsTopic response, const
     mutable_rare().subscription_deletion_seen_ms = at;
   }
   if (before == nullptr && response.messages_in < restored.unpack().messages_in) count_topic_load(std::nullopt, at);
-  if (!json.empty() && (must_read_consumers || before == nullptr || !lists_same_consumers(*before, response)))
+  if (!json.empty() &&
+      (must_read_consumers || before == nullptr || (!has_same_clients && !lists_same_consumers(*before, response))))
     new_consumers = pulsar::decode_consumers(json, metadata_keys);
   if (std::exchange(must_read_consumers, false)) changed = true;
+  store_traffic(response);
   update_backlog_floors(before, response, at);
   broker_stats_reason = inspection_reason(response);
   unacknowledged_span_seconds = static_cast<float>(history::unacknowledged_span_seconds(response));
-  backlog_bytes = std::max<std::int64_t>(0, response.backlog_bytes);
-  storage_bytes = std::max<std::int64_t>(0, response.storage_bytes);
-  messages_in = response.messages_in;
   // Move the hash of the JSON out of the response before comparing responses. The hash also changes with fields that
   // Tidemark does not use.
   fingerprint = std::exchange(response.fingerprint, {});
   response.name.clear();
-  if (broker_stats.response.assign(response)) changed = true;
+  if (broker_stats.response.assign(response)) {
+    has_new_traffic = true;
+    if (!has_same_clients) changed = true;
+  }
   confirm_broker_stats(broker, at);
   return inspect;
 }

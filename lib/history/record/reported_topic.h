@@ -139,7 +139,8 @@ struct ReportedTopic {
   bool rewound = false;
   // Whether the topic is loaded according to its latest per-topic response. Used if there are no broker stats.
   pulsar::LoadHint load_hint = pulsar::LoadHint::kUnknown;
-  bool changed = true;                // the topic has changed since its last evaluation
+  bool changed = true;                // more than its traffic has changed since the topic's last evaluation
+  bool has_new_traffic = false;       // its size, rates or backlog have changed since the last poll
   bool has_delayed_messages = false;  // some subscription had delayed messages in the latest stats
   bool among_largest_topics = false;  // the topic holds a large share of the cluster's acknowledged data
   bool has_ledger_finding = false;    // the last evaluation found a problem that only an inspection shows
@@ -152,11 +153,15 @@ struct ReportedTopic {
   // Values derived from the latest broker stats, so that scheduling need not unpack them.
   InspectionReason broker_stats_reason = InspectionReason::kUnconsumedBacklog;
   float unacknowledged_span_seconds = 0;  // see the function of this name in inspection_signs.h
+  float backlog_seconds = 0;              // of the largest backlog; see in_flight.h
+  float rate_in = 0;
+  float rate_out = 0;  // the sum over all subscriptions
   // Hash of the topic's JSON in the latest broker stats, to skip decoding it while it is unchanged.
   pulsar::Fingerprint fingerprint;
   std::int64_t backlog_bytes = 0;  // never negative
   std::int64_t storage_bytes = 0;  // never negative
   std::int64_t messages_in = 0;
+  std::int64_t bytes_in = 0;
   // Since when a subscription with consumers has had a backlog that has not shrunk.
   OptionalTime backlog_since_ms;
 
@@ -248,6 +253,7 @@ struct ReportedTopic {
   // Increments the reload counter (`epoch`) for a topic load between the times `before` and `at`. Does nothing if a
   // load in that period has already been counted.
   void count_topic_load(OptionalTime before, TimeMs at);
+  void store_traffic(const pulsar::BrokerStatsTopic& response);
   void update_backlog_floors(const pulsar::BrokerStatsTopic* before, const pulsar::BrokerStatsTopic& now, TimeMs at);
 
   static inline const RareTopicState kNoRareState{};

@@ -1,18 +1,41 @@
 #pragma once
 
+#include <cstdint>
+
 #include "history/record/reported_topic.h"
 #include "history/state/packed_history.h"
 #include "model/results/packed/topic_row.h"
 
 namespace tidemark::history {
 
+// What detector::HealthyTopics keeps from the last evaluation of a topic, to carry it over to later polls.
+struct CarryOver {
+  float max_backlog_bytes = 0;  // a larger backlog is near a quota
+  model::Cause acknowledged_cause = model::Cause::kUnread;
+  std::uint8_t copies = 1;
+  std::uint8_t phase = 0;            // spreads the periodic evaluations of all topics over time
+  bool is_healthy : 1 = false;       // if false, every poll evaluates the topic
+  bool follows_traffic : 1 = false;  // the totals can be updated from the record's counters
+  bool affects_forecast : 1 = false;
+  bool has_uncounted_cursor : 1 = false;  // the broker stats lack the backlog of one of its cursors
+};
+
 // Everything that is known about one partition or non-partitioned topic, in packed form. The poller writes what the
 // brokers reported, and the detector writes the other two parts. Not thread-safe, but copies of `history` and `result`
 // may be passed to other threads; that is how a poll is saved and published.
 struct TopicRecord : ReportedTopic {
+  // Tells the CPU that the members which every poll needs will be read soon.
+  void prefetch() const {
+    __builtin_prefetch(&changed);
+    __builtin_prefetch(&storage_bytes);
+    __builtin_prefetch(&schedule.reason);
+    __builtin_prefetch(&history);
+    __builtin_prefetch(&carry_over);
+  }
+
   PackedHistory history;     // what earlier polls showed; empty until a response has described the topic
   results::TopicRow result;  // the verdicts of the last evaluation
-  OptionalTime due_ms;       // an idle topic needs no evaluation before this time; see detector::IdleTopics
+  CarryOver carry_over;
 };
 
 }  // namespace tidemark::history

@@ -46,7 +46,7 @@ class Converter {
   explicit Converter(TimeMs seen_ms, Duration shift = Duration{0}) : seen_ms_(seen_ms), shift_(shift) {}
 
   void write(const TopicHistory& history, state::Topic& out) const {
-    if (history.producers_read_ms_) out.set_producers_read_ms(write_time(*history.producers_read_ms_));
+    if (history.producers_read_ms_) out.set_producers_read_ms(write_advancing_time(*history.producers_read_ms_));
     if (history.messages_in_ != 0) out.set_messages_in(history.messages_in_);
     if (history.epoch_ != 0) out.set_epoch(history.epoch_);
     if (history.no_producer_since_ms_) out.set_no_producer_since_ms(write_time(*history.no_producer_since_ms_));
@@ -110,13 +110,14 @@ class Converter {
 
   void write(const Growth& growth, state::Growth& out) const {
     if (growth.epoch_ != 0) out.set_epoch(growth.epoch_);
-    if (growth.newest_.at) out.set_newest_ms(write_time(*growth.newest_.at));
+    if (growth.newest_.at) out.set_newest_ms(write_advancing_time(*growth.newest_.at));
     if (growth.newest_.total != 0) out.set_newest_total_bytes(growth.newest_.total);
     if (growth.newest_.published != 0) out.set_newest_published_bytes(growth.newest_.published);
-    if (growth.baseline_.at) out.set_baseline_ms(write_time(*growth.baseline_.at));
+    if (growth.baseline_.at) out.set_baseline_ms(write_advancing_time(*growth.baseline_.at));
     if (growth.baseline_.total != 0) out.set_baseline_total_bytes(growth.baseline_.total);
     if (growth.baseline_.published != 0) out.set_baseline_published_bytes(growth.baseline_.published);
-    if (growth.last_excess_growth_ms_) out.set_last_excess_growth_ms(write_time(*growth.last_excess_growth_ms_));
+    if (growth.last_excess_growth_ms_)
+      out.set_last_excess_growth_ms(write_advancing_time(*growth.last_excess_growth_ms_));
   }
   void read(const state::Growth& in, Growth& growth) const {
     growth.epoch_ = in.epoch();
@@ -159,7 +160,7 @@ class Converter {
   }
 
   void write(const Lifetime& lifetime, state::Cursor& out) const {
-    if (lifetime.seen_ms) out.set_seen_ms(write_time(*lifetime.seen_ms));
+    if (lifetime.seen_ms) out.set_seen_ms(write_advancing_time(*lifetime.seen_ms));
     if (lifetime.removed_ms) out.set_removed_ms(write_time(*lifetime.removed_ms));
     if (lifetime.metadata_created_ms) out.set_metadata_created_ms(*lifetime.metadata_created_ms);
   }
@@ -219,11 +220,11 @@ class Converter {
   }
 
   void write(const ActivityEvidence& evidence, state::Cursor& out) const {
-    if (evidence.used_from_.at) out.set_used_from_ms(write_time(*evidence.used_from_.at));
+    if (evidence.used_from_.at) out.set_used_from_ms(write_advancing_time(*evidence.used_from_.at));
     if (evidence.used_from_.source != 0) out.set_used_from_source(evidence.used_from_.source);
-    if (evidence.used_until_.at) out.set_used_until_ms(write_time(*evidence.used_until_.at));
+    if (evidence.used_until_.at) out.set_used_until_ms(write_advancing_time(*evidence.used_until_.at));
     if (evidence.used_until_.source != 0) out.set_used_until_source(evidence.used_until_.source);
-    if (evidence.possible_use_ms_) out.set_possible_use_ms(write_time(*evidence.possible_use_ms_));
+    if (evidence.possible_use_ms_) out.set_possible_use_ms(write_advancing_time(*evidence.possible_use_ms_));
     if (evidence.timestamps_doubted_ms_) out.set_timestamps_doubted_ms(write_time(*evidence.timestamps_doubted_ms_));
     const auto& [proven, likely, no_traffic] = evidence.inactive_periods_;
     write(proven, *out.mutable_proven_periods());
@@ -257,7 +258,7 @@ class Converter {
   }
 
   void write(const Pauses& pauses, state::Cursor& out) const {
-    if (pauses.last_use_ms_) out.set_last_use_ms(write_time(*pauses.last_use_ms_));
+    if (pauses.last_use_ms_) out.set_last_use_ms(write_advancing_time(*pauses.last_use_ms_));
     for (const Duration length : pauses.lengths_) out.add_pauses_ms(length.count());
     if (pauses.has_consumer_returned_) out.set_consumer_returned(true);
   }
@@ -268,8 +269,8 @@ class Converter {
   }
 
   void write(const ConsumerHistory& consumers, state::Cursor& out) const {
-    if (consumers.counted_ms) out.set_consumers_counted_ms(write_time(*consumers.counted_ms));
-    if (consumers.connected_ms) out.set_connected_ms(write_time(*consumers.connected_ms));
+    if (consumers.counted_ms) out.set_consumers_counted_ms(write_advancing_time(*consumers.counted_ms));
+    if (consumers.connected_ms) out.set_connected_ms(write_advancing_time(*consumers.connected_ms));
     if (!consumers.encoded_last_consumer_.empty()) out.set_last_consumer(consumers.encoded_last_consumer_);
     if (consumers.last_seen_ms_) out.set_last_consumer_seen_ms(write_time(*consumers.last_seen_ms_));
     if (consumers.stats_read_ms_) out.set_consumer_stats_read_ms(write_time(*consumers.stats_read_ms_));
@@ -285,7 +286,7 @@ class Converter {
   }
 
   void write(const Coverage& coverage, state::Cursor& out) const {
-    if (coverage.use_end_ms) out.set_use_end_ms(write_time(*coverage.use_end_ms));
+    if (coverage.use_end_ms) out.set_use_end_ms(write_advancing_time(*coverage.use_end_ms));
     if (coverage.first_position_check_ms)
       out.set_first_position_check_ms(write_time(*coverage.first_position_check_ms));
     if (coverage.last_position_check_ms) out.set_last_position_check_ms(write_time(*coverage.last_position_check_ms));
@@ -305,7 +306,7 @@ class Converter {
   }
 
   void write(const BacklogHistory& backlog, state::Cursor& out) const {
-    if (backlog.backlog_read_ms_) out.set_backlog_read_ms(write_time(*backlog.backlog_read_ms_));
+    if (backlog.backlog_read_ms_) out.set_backlog_read_ms(write_advancing_time(*backlog.backlog_read_ms_));
     if (backlog.entries_at_last_move) out.set_entries_at_last_move(*backlog.entries_at_last_move);
     write(backlog.samples, *out.mutable_backlog_samples());
     if (backlog.began_ms) out.set_backlog_began_ms(write_time(*backlog.began_ms));
@@ -516,7 +517,7 @@ class Converter {
   }
 
   void write(const RuleMemory::ExpirationIneffective& rule, state::ExpirationIneffective& out) const {
-    if (rule.active_ms) out.set_active_ms(write_time(*rule.active_ms));
+    if (rule.active_ms) out.set_active_ms(write_advancing_time(*rule.active_ms));
     if (rule.active_epoch != 0) out.set_active_epoch(rule.active_epoch);
   }
   void read(const state::ExpirationIneffective& in, RuleMemory::ExpirationIneffective& rule) const {
@@ -573,11 +574,10 @@ class Converter {
     return series;
   }
 
-  TimeMs write_time(TimeMs time) const {
-    if (time == seen_ms_) return kSavedSeenTime;
-    if (time == kSavedSeenTime) return time - 1;  // a broker may report any time
-    return time;
-  }
+  // A broker may report any time.
+  static TimeMs write_time(TimeMs time) { return time == kSavedSeenTime ? time - 1 : time; }
+  // For a time that every poll of a healthy topic renews. PackedHistory::mark_seen() then advances it.
+  TimeMs write_advancing_time(TimeMs time) const { return time == seen_ms_ ? kSavedSeenTime : write_time(time); }
   TimeMs read_time(TimeMs saved) const {
     const TimeMs time = saved == kSavedSeenTime ? seen_ms_ : saved;
     if (time == 0) return 0;  // a topic that no poll has included

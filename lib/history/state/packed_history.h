@@ -26,12 +26,9 @@ class PackedHistory {
   // Replaces the content of `topic`, and reuses its memory. Adds `shift` to all times. An empty history gives Topic{}.
   void unpack(Topic& topic, Duration shift = Duration{0}) const;
 
-  // Records that the poll at `now` found the topic unchanged. All times that equal seen_ms() advance with it.
+  // Records that the poll at `now` found the same consumers as the last one. The times of their last use, and of the
+  // last response, advance with it.
   void mark_seen(TimeMs now) { seen_ms_ = now; }
-  // True if the histories differ at most in seen_ms() and the times that equal it.
-  bool has_same_content(const PackedHistory& other) const {
-    return empty() == other.empty() && message() == other.message();
-  }
 
  private:
   model::SharedBytes message_;

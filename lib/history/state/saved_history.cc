@@ -1,6 +1,18 @@
 #include "history/state/saved_history.h"
 
+#include "model/compact/byte_codec.h"
+
 namespace tidemark::history {
+
+SavedTopic::SavedTopic(std::string_view name, PackedHistory packed) : history(std::move(packed)) {
+  model::ByteWriter out;
+  out.write(name);
+  starts_with_name_ = model::SharedBytes(out.bytes());
+}
+
+std::string_view SavedTopic::name() const {
+  return model::ByteReader(starts_with_name_.view()).read<std::string_view>();
+}
 
 std::size_t SavedHistory::cursors() const {
   std::size_t count = 0;
@@ -10,7 +22,7 @@ std::size_t SavedHistory::cursors() const {
 
 std::size_t SavedHistory::bytes() const {
   std::size_t sum = series.bytes();
-  for (const SavedTopic& topic : topics) sum += topic.name.size() + topic.history.bytes();
+  for (const SavedTopic& topic : topics) sum += topic.name().size() + topic.history.bytes();
   return sum;
 }
 

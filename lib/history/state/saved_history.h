@@ -3,18 +3,30 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
-#include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "history/clock.h"
 #include "history/series/time_series_store.h"
 #include "history/state/packed_history.h"
+#include "model/results/packed/topic_row.h"
 
 namespace tidemark::history {
 
-struct SavedTopic {
-  std::string name;
+class SavedTopic {
+ public:
+  SavedTopic(std::string_view name, PackedHistory packed);
+  // Shares the name with the topic's result, so that a snapshot of a large cluster copies no names.
+  SavedTopic(const results::TopicRow& result, PackedHistory packed)
+      : history(std::move(packed)), starts_with_name_(result.bytes()) {}
+
+  std::string_view name() const;
+
   PackedHistory history;
+
+ private:
+  model::SharedBytes starts_with_name_;
 };
 
 // Everything that the state file holds about a cluster. It does not change with the History that it was copied from, so

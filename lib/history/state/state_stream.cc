@@ -102,7 +102,7 @@ class SnapshotBuilder {
     const std::string& name = topic_message_.name();
     if (wanted_ && !wanted_(name)) return true;
     std::vector<SavedTopic>& topics = snapshot_.history.topics;
-    if (!topics.empty() && topics.back().name >= name) return false;
+    if (!topics.empty() && topics.back().name() >= name) return false;
 
     from_message(topic_message_.history(), topic_message_.seen_ms(), Duration{0}, topic_);
     for (std::size_t i = 1; i < topic_.cursors.size(); ++i) {
@@ -116,7 +116,7 @@ class SnapshotBuilder {
       return true;
     }
     free_bytes_ -= needed;
-    topics.push_back({name, std::move(packed)});
+    topics.emplace_back(name, std::move(packed));
     return true;
   }
 
@@ -153,7 +153,7 @@ void write_state_stream(const StateSnapshot& snapshot, const ByteSink& sink) {
   std::string topic_bytes;
   for (const SavedTopic& topic : snapshot.history.topics) {
     if (!is_open) break;
-    topic_message.set_name(topic.name);
+    topic_message.set_name(topic.name().data(), topic.name().size());
     topic_message.set_seen_ms(topic.history.seen_ms());
     topic_bytes = topic_message.SerializeAsString();
     // The history is already serialized.

@@ -37,6 +37,10 @@ bool may_be_outdated(const model::TopicView& topic) {
 
 }  // namespace
 
+bool explains_growth(std::int64_t messages, std::int64_t published_bytes, std::int64_t grown_bytes) {
+  return !is_excess_growth(grown_bytes, wrapping_add(published_bytes, kMaxEntryMetadataBytes, messages));
+}
+
 std::int64_t Growth::growth_since_baseline() const { return wrapping_add(newest_.total, -1, baseline_.total); }
 std::int64_t Growth::published_since_baseline() const {
   return wrapping_add(newest_.published, -1, baseline_.published);
@@ -51,9 +55,9 @@ void Growth::skip_interval(const Sample& now) {
   last_excess_growth_ms_ = last_excess_growth_ms_ + Duration{*now.at - *newest_.at};
 }
 
-// Compares storage growth with published bytes. The comparison starts again if storage shrinks, or if publishing
-// explains the growth for a whole `window`. It also starts again if the topic may have been reloaded, unless excess
-// growth is already being reported.
+// Compares storage growth with published bytes. The comparison starts again if storage shrinks, if publishing
+// explains the growth, or after a `window` without excess growth. It also starts again if the topic may have been
+// reloaded, unless excess growth is already being reported.
 void Growth::observe(const model::TopicView& topic, Duration window, Duration max_gap) {
   const OptionalTime at = later_of(topic.broker_stats_at_ms, topic.stats_at_ms);
   if (!topic.total_bytes || !topic.bytes_in || !is_newer(at, newest_.at)) return;
@@ -69,8 +73,7 @@ void Growth::observe(const model::TopicView& topic, Duration window, Duration ma
   if (!comparable && !restart) skip_interval(now);
   newest_ = now;
   epoch_ = topic.epoch;
-  const bool explained = !is_within(window, baseline_.at, *at) && !has_excess_growth();
-  if (!restart && !explained && is_within(window, last_excess_growth_ms_, *at)) return;
+  if (!restart && has_excess_growth() && is_within(window, last_excess_growth_ms_, *at)) return;
   baseline_ = newest_;
   last_excess_growth_ms_ = at;
 }

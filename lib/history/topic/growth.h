@@ -9,6 +9,9 @@
 
 namespace tidemark::history {
 
+// True if `messages` with `published_bytes` explain that a topic has grown by `grown_bytes`. Thread-safe.
+bool explains_growth(std::int64_t messages, std::int64_t published_bytes, std::int64_t grown_bytes);
+
 // Detects whether a topic's storage grows by more than the bytes published to it.
 class Growth {
  public:
@@ -26,11 +29,8 @@ class Growth {
   // Returns nullopt until that has lasted for `window`.
   std::optional<UnexplainedGrowth> unexplained_growth(Duration window) const;
 
-  // Returns until when the result of unexplained_growth() stays valid if the topic's stats do not change. Returns
-  // nullopt if the result must be computed again in the next poll.
-  OptionalTime result_valid_until(Duration window) const {
-    return last_excess_growth_ms_ == newest_.at ? std::nullopt : baseline_.at + window;
-  }
+  // True if the published bytes explain all growth so far.
+  bool is_explained() const { return baseline_ == newest_; }
 
   // When a broker last reported the topic's size.
   OptionalTime sampled_ms() const { return newest_.at; }

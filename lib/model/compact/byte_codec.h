@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <boost/pfr/core.hpp>
+#include <cmath>
 #include <concepts>
 #include <cstdint>
 #include <cstring>
@@ -58,6 +59,7 @@ class ByteWriter {
   ByteWriter& operator=(const ByteWriter&) = delete;
 
   void clear() { size_ = 0; }
+  void shorten_to(std::size_t size) { size_ = size; }
   // Returns the encoded output. The view is valid until the next write.
   std::string_view bytes() const { return {buffer_.data(), size_}; }
 
@@ -68,7 +70,7 @@ class ByteWriter {
     } else if constexpr (codec::Integer<T>) {
       write_integer(static_cast<std::int64_t>(value));
     } else if constexpr (std::floating_point<T>) {
-      std::memcpy(extend(sizeof value), &value, sizeof value);
+      write_real(value);
     } else if constexpr (codec::Text<T>) {
       const std::string_view text = value;
       write(text.size());
@@ -81,7 +83,6 @@ class ByteWriter {
     }
   }
 
- private:
   // Appends `count` bytes to the output, and returns their address for the caller to fill.
   char* extend(std::size_t count) {
     size_ += count;
@@ -90,6 +91,7 @@ class ByteWriter {
     return buffer_.data() + size_ - count;
   }
 
+ private:
   // Inlining this rare step would make every write save and restore registers for it.
   [[gnu::noinline]] void grow() { buffer_.resize(2 * size_); }
 
@@ -102,6 +104,15 @@ class ByteWriter {
     for (; bits >= 0x80; bits >>= 7U) out[length++] = static_cast<char>(bits | 0x80U);
     out[length++] = static_cast<char>(bits);
     size_ = start + length;
+  }
+
+  // The rates in broker stats have three decimals, and take about three bytes. Other values take nine.
+  void write_real(double value) {
+    constexpr double kMaxShortValue = 1e9;
+    const std::int64_t thousandths = value > 0 && value < kMaxShortValue ? std::llrint(value * 1000) : 0;
+    const bool is_short = thousandths != 0 && static_cast<double>(thousandths) / 1000 == value;
+    write_integer(is_short ? thousandths : 0);
+    if (!is_short) std::memcpy(extend(sizeof value), &value, sizeof value);
   }
 
   template <class... Members>
@@ -152,7 +163,7 @@ class ByteReader {
     } else if constexpr (codec::Integer<T>) {
       value = static_cast<T>(read_integer());
     } else if constexpr (std::floating_point<T>) {
-      std::memcpy(&value, consume(sizeof value), sizeof value);
+      value = static_cast<T>(read_real());
     } else if constexpr (codec::Text<T>) {
       const auto size = read<std::size_t>();
       value = std::string_view(consume(size), size);
@@ -189,6 +200,14 @@ class ByteReader {
       bits |= (byte & 0x7FU) << shift;
       if (byte < 0x80) return static_cast<std::int64_t>(bits >> 1U) ^ -static_cast<std::int64_t>(bits & 1U);
     }
+  }
+
+  double read_real() {
+    if (const std::int64_t thousandths = read_integer(); thousandths != 0)
+      return static_cast<double>(thousandths) / 1000;
+    double value = 0;
+    std::memcpy(&value, consume(sizeof value), sizeof value);
+    return value;
   }
 
   template <class... Members>

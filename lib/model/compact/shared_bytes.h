@@ -40,6 +40,8 @@ class SharedBytes {
     }
   }
 
+  void prefetch() const { __builtin_prefetch(header_); }
+
   explicit operator bool() const { return header_ != nullptr; }
   std::string_view view() const {
     return header_ != nullptr ? std::string_view(data(), header_->size) : std::string_view();

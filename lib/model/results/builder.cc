@@ -110,6 +110,8 @@ void Builder::compute_totals() {
   Totals totals;
   StorageOwners owners;
   for (std::size_t i = 0; i < rows.size(); ++i) {
+    constexpr std::size_t kPrefetchDistance = 6;
+    if (i + kPrefetchDistance < rows.size()) rows[i + kPrefetchDistance].prefetch();
     if (is_added[i]) continue;
     const std::string_view name = rows[i].name();
     if (of_namespace == nullptr || !model::is_in_folder(name, folder)) {

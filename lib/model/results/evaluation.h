@@ -95,7 +95,7 @@ class Evaluation : public model::Measurements {
   Growth growth;
   std::vector<DiskForecast> disks;  // the disks whose usage is known, sorted by bookie and directory
   ExtraGrowth extra_growth;
-  std::size_t idle_topics = 0;  // topics that were not evaluated again; see detector::IdleTopics
+  std::size_t carried_topics = 0;  // topics that were not evaluated again; see detector::HealthyTopics
 
  private:
   friend class Builder;

@@ -29,9 +29,9 @@ struct Topic {
   Totals totals;
   StorageOwners owners;
   std::vector<model::CursorVerdict> cursors;  // sorted by name, like model::TopicView::cursors
-  bool is_projected = false;                  // the forecast counts the topic, individually or in a pool
-  // The inputs for forecasting the topic's size. Set only if `is_projected` and there is enough data: the publish rate
-  // must be known, and the topic must have ledger close times or a growing backlog.
+  bool has_own_projection = false;            // the forecast counts the topic individually
+  // The inputs for forecasting the topic's size. Set only if `has_own_projection` and there is enough data: the publish
+  // rate must be known, and the topic must have ledger close times or a growing backlog.
   std::optional<TopicProjection> projection = {};
   bool needed_by_rule = false;  // a cluster-wide rule reads the topic; see detector::Rule::needs_topic
 };
@@ -42,13 +42,13 @@ using TopicPtr = std::shared_ptr<const Topic>;
 struct TopicFlags {
   static TopicFlags of(const Topic& topic);
 
-  model::StateSet states;                 // the last_known_state() of each cursor
-  bool notable = false;                   // a cursor appears in reports; see model::is_notable()
-  bool has_named_cause = false;           // see model::names_cursor()
-  bool restored_from_prometheus = false;  // see model::CursorVerdict
-  bool has_projection = false;
-  bool has_projected_backlog = false;
-  bool needed_by_rule = false;
+  model::StateSet states;                     // the last_known_state() of each cursor
+  bool notable : 1 = false;                   // a cursor appears in reports; see model::is_notable()
+  bool has_named_cause : 1 = false;           // see model::names_cursor()
+  bool restored_from_prometheus : 1 = false;  // see model::CursorVerdict
+  bool has_projection : 1 = false;
+  bool has_projected_backlog : 1 = false;
+  bool needed_by_rule : 1 = false;
 };
 
 }  // namespace tidemark::results

@@ -18,10 +18,14 @@ using history::TopicSize;
 // later steps keep about it, so the history and the results need no limit of their own.
 class MemoryBudget {
  public:
-  MemoryBudget() = default;  // for one-time commands: only a limit that no real cluster reaches
+  MemoryBudget() = default;  // only a limit that no real cluster reaches
   // Each of the `clusters` that the process monitors gets an equal share.
   MemoryBudget(std::size_t process_bytes, std::size_t clusters)
       : bytes_((process_bytes - std::min(process_bytes, kBaseBytes)) / std::max<std::size_t>(1, clusters)) {}
+  // A command such as `scan` has one cluster, and the results of one poll instead of two.
+  static MemoryBudget for_command(std::int64_t process_bytes) {
+    return {2 * static_cast<std::size_t>(process_bytes), 1};
+  }
 
   // Returns how many objects (topics or subscriptions) to charge to the budget for one with this name. A long name is
   // charged as several, because the responses, the findings and every exported series repeat it.

@@ -53,6 +53,14 @@ class Limits(unittest.TestCase):
             wait_until(lambda: daemon.total("tidemark_untracked") == 0, "all topics are tracked")
             wait_until(lambda: daemon.log_lines("fit in the memory limit again"), "the recovery is logged")
 
+    def test_at_the_limit_a_scan_says_so_and_a_plan_is_refused(self):
+        self.broker.topics += [Topic(f"zz-{i}", Subscription("new", consumers=1)) for i in range(8 * OBJECTS)]
+        limit = ["--set", "memory.max_bytes=41MiB"]
+        self.assertIn("The memory limit is reached", run("scan", self.broker.url, *limit).out)
+        plan = run("plan", self.broker.url, *limit)
+        self.assertEqual((plan.code, plan.out), (2, ""), plan)
+        self.assertIn("--set memory.max_bytes", plan.err)
+
     def count_growth(self, report):
         return [finding for finding in report["findings"] if finding["rule"] == "subscription_count_growth"]
 

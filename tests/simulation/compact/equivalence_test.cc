@@ -1,5 +1,5 @@
-// The daemon skips idle topics; see detector::IdleTopics. Its output and its history must be the same as if it
-// evaluated everything, after every poll.
+// The daemon skips healthy topics; see detector::HealthyTopics. After every poll, its states, findings, ages and cursor
+// histories must be the same as if it evaluated everything, and its totals must be within 1%.
 #include <algorithm>
 #include <array>
 #include <filesystem>
@@ -24,6 +24,9 @@ constexpr TimeMs kStart = 1'790'000'040'000;
 constexpr const char* kUndisturbedTopic = "persistent://busy/a/undisturbed";  // affected only by faults
 constexpr std::array kBusyTopics{"persistent://busy/a/always", "persistent://busy/a/bursts",
                                  "persistent://busy/a/markers"};
+// They have a connected producer, and are too small to be inspected for their size.
+constexpr std::array kSteadyTopics{"persistent://busy/b/p-partition-0", "persistent://busy/b/p-partition-1",
+                                   "persistent://busy/b/steady", "persistent://busy/c/steady"};
 constexpr const char* kLeakingTopic = "persistent://leak/a/leaking";  // no random policy limits its namespace
 constexpr const char* kRetiredTopic = "persistent://busy/a/retired";
 
@@ -50,11 +53,17 @@ class Simulation {
     world_.ns("busy/a");
     for (const auto* name : kBusyTopics) create(topics_.emplace_back(name));
     create(kUndisturbedTopic);
+    world_.ns("busy/b");
+    world_.ns("busy/c").retention = sim::RetentionPolicy{.minutes = 600, .megabytes = -1};
+    world_.create_partitioned("persistent://busy/b/p", 2);
+    for (const auto* name : kSteadyTopics) create(topics_.emplace_back(name));
     if (disks_ == Disks::kFilling) set_up_filling_disks();
   }
 
   void run(int polls) {
     std::size_t idle = 0;
+    int busy = 0;
+    int in_flight = 0;
     std::size_t findings = 0;
     int polls_with_fill_date = 0;
     int polls_with_publish_sample = 0;
@@ -65,11 +74,18 @@ class Simulation {
       add_traffic(poll);
       if (disks_ == Disks::kFilling) fill_disks(poll);
       cluster_.advance_to(clock_.now());
+      add_messages_in_flight();
       if (random_.fraction() < 0.3) disturb(topics_[random_.next() % topics_.size()]);
       twins_.poll(cluster_, clock_.now() + skew_ms_);
       twins_.require_same_results();
       const results::Evaluation& evaluation = twins_.compact.evaluation;
-      idle += evaluation.idle_topics;
+      idle += evaluation.carried_topics;
+      for (const history::TopicRecord* record : twins_.compact.history.table().sorted()) {
+        if (!record->carry_over.is_healthy || record->rate_in == 0) continue;
+        if (record->result.unpack_view().broker_stats_at_ms == evaluation.at_ms) continue;
+        ++busy;
+        if (record->backlog_seconds > 0) ++in_flight;
+      }
       findings += evaluation.findings.size();
       const auto has_fill_date = [](const results::DiskForecast& disk) { return disk.full_ms.has_value(); };
       if (std::ranges::any_of(evaluation.disks, has_fill_date)) ++polls_with_fill_date;
@@ -79,6 +95,8 @@ class Simulation {
     }
     // The comparison proves nothing unless all paths were taken often.
     CHECK(idle > static_cast<std::size_t>(polls) / 2);
+    CHECK(busy > polls / 4);
+    CHECK(in_flight > polls / 20);
     CHECK(findings > static_cast<std::size_t>(polls) / 10);
     if (disks_ == Disks::kUnread) return;
     CHECK(polls_with_fill_date > polls / 10);
@@ -123,6 +141,8 @@ class Simulation {
     auto& topic = world_.find(name) != nullptr ? *world_.find(name) : world_.create_topic(name);
     connect(topic, "first");
     connect(topic, "second");
+    if (std::ranges::count(kSteadyTopics, name) > 0 && topic.publishers().empty())
+      topic.add_publisher("producer", "/10.0.0.2:5000", {.per_minute = 30, .entry_bytes = 48}, world_.now());
   }
 
   void set_up_filling_disks() {
@@ -155,6 +175,14 @@ class Simulation {
     // Storage that grows without producers is a finding after 30 minutes.
     auto* growing = world_.find(markers);
     if (growing != nullptr && growing->loaded() && poll % 100 < 70) growing->write_markers(10, 100, now, now);
+  }
+
+  void add_messages_in_flight() {
+    for (const char* name : kSteadyTopics) {
+      sim::Topic* topic = world_.find(name);
+      if (topic != nullptr && random_.fraction() < 0.5)
+        topic->publish(/*entries=*/2, /*entry_bytes=*/48, world_.now(), world_.now());
+    }
   }
 
   void disturb(const std::string& name) {

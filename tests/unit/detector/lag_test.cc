@@ -46,6 +46,21 @@ TEST_CASE("a subscription does not become lagging while its count of delayed mes
   CHECK(cluster.poll(kStart + 4 * kHour).cursors.at(0).state == State::kLagging);
 }
 
+TEST_CASE("the lag window starts when the backlog exceeds the messages in flight") {
+  SubscriptionBuilder sub = subscription_on_large_topic();
+  sub.topic.rate_in = 1;
+  const auto state_at = [&](int minute, std::int64_t backlog) {
+    sub.topic.messages_in = 1000 + 60 * minute;
+    sub.topic.bytes_in = 10 * *sub.topic.messages_in;
+    sub.topic.backlog_bytes = 10 * backlog;
+    sub.cursor.backlog_entries = backlog;
+    return sub.state_at(kStart + minute * kMinute, {.mark_delete = {101, 19 + minute}, .consumers = 1});
+  };
+  for (int minute = 0; minute < 40; ++minute) CHECK(state_at(minute, /*backlog=*/30) == State::kOk);
+  for (int minute = 40; minute < 70; ++minute) CHECK(state_at(minute, /*backlog=*/5000) == State::kOk);
+  CHECK(state_at(70, /*backlog=*/5000) == State::kLagging);
+}
+
 // By default, lag is measured over 30 minutes. lag_floor is ten minutes of traffic, which is 600 entries here.
 TEST_CASE("consumers that do not keep up are reported as lagging") {
   auto sub = subscription_on_large_topic();

@@ -165,7 +165,7 @@ TEST_CASE("an unchanged healthy topic packs to the same few bytes in every poll"
   history::PackedHistory packed(healthy_topic(/*polls=*/2));
   const history::Topic later = healthy_topic(/*polls=*/10);
   CHECK(packed.message().size() < 40);
-  CHECK(packed.has_same_content(history::PackedHistory(later)));
+  CHECK(packed.message() == history::PackedHistory(later).message());
 
   const history::PackedHistory copy = packed;
   packed.mark_seen(*later.topic_level.seen_ms);

@@ -53,7 +53,7 @@ TEST_CASE("a record that is erased and added again gets its history back, and no
   TopicRecord& first = table.add("orders");
   first.history = packed;
   first.changed = false;
-  first.due_ms = 2000;
+  first.carry_over.is_healthy = true;
   table.add("without-history");
 
   table.erase_if([](const TopicRecord& /*record*/) { return true; });
@@ -63,9 +63,9 @@ TEST_CASE("a record that is erased and added again gets its history back, and no
 
   const TopicRecord& second = table.add("orders");
   CHECK(second.history.seen_ms() == 1000);
-  CHECK(second.history.has_same_content(packed));
+  CHECK(second.history.message() == packed.message());
   CHECK(second.changed);
-  CHECK_FALSE(second.due_ms);
+  CHECK_FALSE(second.carry_over.is_healthy);
   CHECK(table.unmonitored().empty());
 }
 

@@ -102,6 +102,7 @@ class ShapeReader {
     }
     const bool expected = is_decoding_struct(top) ? field->kind == Kind::kObject : field->inner != nullptr;
     if (!expected) return skip_container();
+    if (++objects_ > kMaxObjects) return fail("more than 1,000,000 objects");
     top.missing &= ~field->bit;
     return push({field->inner, nullptr, field->element(top.self, key_), field->inner->required_bits()});
   }
@@ -147,6 +148,9 @@ class ShapeReader {
   std::string_view error_message() const { return error_message_; }
 
  private:
+  // An empty object takes three bytes of input, but a whole struct once it is decoded.
+  static constexpr int kMaxObjects = 1'000'000;
+
   // The decoding state of a JSON object or array that is being read. When decoding into a struct, `field` describes the
   // current member and is null for an unknown one. For a list or map, `field` describes the elements.
   struct Frame {
@@ -209,6 +213,7 @@ class ShapeReader {
   const ShapeTable& root_;
   void* out_;
   boost::container::small_vector<Frame, 8> frames_;
+  int objects_ = 0;
   int skip_depth_ = 0;  // Nesting depth inside a skipped value.
   std::string key_;     // Key of the current map entry.
   std::string error_message_;

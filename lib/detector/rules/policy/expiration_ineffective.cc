@@ -37,7 +37,8 @@ struct Cause {
 
 void update_cursor(const CursorContext& c, history::RuleMemory& memory) {
   auto& own = memory.expiration_ineffective;
-  const auto active_ms = c.history.coverage.use_end_ms.value_or(own.active_ms.value_or(c.now));
+  // Without a known use, take a time before the first poll. The poll's own time would advance with a healthy topic.
+  const auto active_ms = c.history.coverage.use_end_ms.value_or(own.active_ms.value_or(c.now - 1));
   if (own.active_ms != active_ms) own = {c.topic.epoch, active_ms};
 }
 

@@ -5,6 +5,8 @@
 #include <cstdlib>
 #include <utility>
 
+#include "history/topic/in_flight.h"
+
 namespace tidemark::history {
 namespace {
 
@@ -17,7 +19,7 @@ OptionalTime start_of_unconsumed_backlog(const Observation& seen) {
 
 }  // namespace
 
-void BacklogHistory::observe(const Observation& seen, bool has_moved, Duration lag_window) {
+void BacklogHistory::observe(const Observation& seen, bool has_moved, Duration lag_window, Duration lag_floor) {
   const auto& cursor = seen.cursor;
   has_ttl = seen.drains.ttl_seconds > 0;
   if (has_moved) {
@@ -26,7 +28,8 @@ void BacklogHistory::observe(const Observation& seen, bool has_moved, Duration l
   }
   if (!seen.is_unloaded()) began_ms = start_of_unconsumed_backlog(seen);
   if (is_newer(cursor.stats_at_ms, stats_read_ms_)) observe_stats(cursor);
-  if (cursor.backlog_entries && is_newer(cursor.backlog_at_ms, backlog_read_ms_)) add_backlog_sample(seen, lag_window);
+  if (cursor.backlog_entries && is_newer(cursor.backlog_at_ms, backlog_read_ms_))
+    add_backlog_sample(seen, lag_window, lag_floor);
 }
 
 void BacklogHistory::observe_stats(const model::CursorView& cursor) {
@@ -39,15 +42,18 @@ void BacklogHistory::observe_stats(const model::CursorView& cursor) {
   oldest_reported_ms = stats_read_ms_;
 }
 
-void BacklogHistory::add_backlog_sample(const Observation& seen, Duration lag_window) {
+void BacklogHistory::add_backlog_sample(const Observation& seen, Duration lag_window, Duration lag_floor) {
   const auto& cursor = seen.cursor;
   backlog_read_ms_ = cursor.backlog_at_ms;
   entries_at_last_move = entries_at_last_move.value_or(*cursor.backlog_entries);
   const bool is_consumed = cursor.kind == model::CursorKind::kReplicator || has_consumer(cursor);
   const auto due = is_consumed ? non_delayed_entries(cursor) : 0;
   if (!due) return;
-  if (*due <= 0) return samples.clear();
-  const auto published = seen.topic.messages_in.value_or(0);
+  const model::TopicView& topic = seen.topic;
+  const auto published = topic.messages_in.value_or(0);
+  const Traffic traffic{topic.rate_in, published, topic.bytes_in.value_or(0), topic.backlog_bytes.value_or(0)};
+  const bool keeps_up = has_consumer(cursor) && is_in_flight(backlog_seconds(traffic, *due), lag_floor);
+  if (*due <= 0 || keeps_up) return samples.clear();
   const bool was_reloaded = published < samples.newest().value_or(Sample{}).counter;
   if (was_reloaded) samples.clear();
   samples.add({*cursor.backlog_at_ms, *due, published}, lag_window);

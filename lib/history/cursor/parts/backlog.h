@@ -21,7 +21,8 @@ struct BacklogCounterCheck {
 
 struct BacklogHistory {
   // Samples of the backlog without its delayed entries, taken while a consumer is connected or the cursor is a
-  // replicator. Each sample also holds the topic's published-message counter.
+  // replicator. Each sample also holds the topic's published-message counter. Catching up with all but the messages in
+  // flight clears them.
   SampleWindow samples;
   std::optional<std::int64_t> entries_at_last_move;  // the backlog when the current position was first read
   std::optional<std::int64_t> delayed;               // the last reliable number of delayed entries
@@ -36,11 +37,14 @@ struct BacklogHistory {
   std::int64_t counter_error = 0;  // entries by which that counter is confirmed to be too high; negative if too low
 
   // Updates the history from one poll. `has_moved` is true if the cursor's mark-delete position has changed.
-  void observe(const Observation& seen, bool has_moved, Duration lag_window);
+  void observe(const Observation& seen, bool has_moved, Duration lag_window, Duration lag_floor);
 
   // Returns the number of backlog entries that are not delayed. Returns nullopt if there are delayed entries and their
   // count is from another response than the backlog, because new delayed messages would then look like consumer lag.
   std::optional<std::int64_t> non_delayed_entries(const model::CursorView& cursor) const;
+
+  // True if the last poll found at most the messages in flight, and none was ever seen to be delayed.
+  bool is_unwatched() const { return !samples.newest() && delayed.value_or(0) == 0; }
 
   // Sets `counter_error` if this check and the previous one agree that the broker's backlog counter is wrong. Small
   // differences are ignored, because traffic causes them too. If the cursor has moved (at `moved_ms`) since the
@@ -53,7 +57,7 @@ struct BacklogHistory {
   friend class Converter;
 
   void observe_stats(const model::CursorView& cursor);
-  void add_backlog_sample(const Observation& seen, Duration lag_window);
+  void add_backlog_sample(const Observation& seen, Duration lag_window, Duration lag_floor);
 
   OptionalTime backlog_read_ms_;
   OptionalTime stats_read_ms_;

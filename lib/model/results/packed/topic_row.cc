@@ -1,11 +1,16 @@
 #include "model/results/packed/topic_row.h"
 
 #include <algorithm>
+#include <cstring>
+#include <iterator>
 #include <memory>
+#include <optional>
 #include <span>
+#include <tuple>
 #include <utility>
 
 #include "model/compact/codecs.h"
+#include "model/names.h"
 
 namespace tidemark::results {
 namespace {
@@ -13,6 +18,8 @@ namespace {
 using model::ByteReader;
 using model::ByteWriter;
 using model::CursorVerdict;
+using Traffic = std::tuple<std::optional<model::SubscriptionLoad>, model::OptionalInt64, model::OptionalInt64>;
+using ViewOffset = std::uint32_t;  // where the view starts; it ends a row
 
 // Moves a verdict from the poll at `then` to the poll at `now`: its ages grow, and what was current stays current.
 void advance_verdict(CursorVerdict& verdict, TimeMs then, TimeMs now) {
@@ -24,6 +31,67 @@ void advance_verdict(CursorVerdict& verdict, TimeMs then, TimeMs now) {
   for (model::OptionalInt64* age : {&verdict.age.low_ms, &verdict.age.high_ms, &verdict.backlog_age_ms}) {
     const std::int64_t age_ms = age->value_or(0);
     if (age_ms != 0) *age = age_ms + (now - then);
+  }
+}
+
+// Most times of a healthy cursor are that of its evaluation. As a difference from it, such a time takes one byte.
+void shift_recent_times(CursorVerdict& verdict, TimeMs by) {
+  model::Inactivity& inactivity = verdict.inactivity;
+  for (OptionalTime* time : {&inactivity.used_ms, &inactivity.since_ms, &inactivity.confirmed_since_ms,
+                             &verdict.age.since_ms, &verdict.state_since_ms, &verdict.first_seen_ms}) {
+    if (*time) *time = static_cast<TimeMs>(static_cast<std::uint64_t>(**time) + static_cast<std::uint64_t>(by));
+  }
+}
+
+model::CursorView cursor_view_of(const CursorVerdict& verdict) {
+  model::CursorView cursor;
+  cursor.name = verdict.cursor;
+  cursor.kind = verdict.kind;
+  cursor.consumers = verdict.consumers;
+  if (verdict.backlog_entries) cursor.backlog_entries = *verdict.backlog_entries;
+  cursor.load = verdict.load.value_or(model::SubscriptionLoad{});
+  cursor.replicated = verdict.replicated;
+  return cursor;
+}
+
+// The healthy cursors of a topic usually differ only in their traffic. The rest is then written once.
+void write_verdicts(std::span<const CursorVerdict> verdicts, TimeMs evaluated_ms, ByteWriter& out) {
+  std::size_t previous_start = 0;
+  std::size_t previous_size = 0;
+  for (CursorVerdict verdict : verdicts) {
+    const Traffic traffic{std::exchange(verdict.load, {}), std::exchange(verdict.backlog_entries, {}),
+                          std::exchange(verdict.backlog_age_ms, {})};
+    verdict.topic = verdict.cursor = {};
+    shift_recent_times(verdict, -evaluated_ms);
+    const std::size_t flag_start = out.bytes().size();
+    out.write(/*repeats=*/false);
+    const std::size_t start = out.bytes().size();
+    out.write(verdict);
+    if (out.bytes().substr(start) == out.bytes().substr(previous_start, previous_size)) {
+      out.shorten_to(flag_start);
+      out.write(/*repeats=*/true);
+    } else {
+      previous_start = start;
+      previous_size = out.bytes().size() - start;
+    }
+    out.write(traffic);
+  }
+}
+
+// Keeps the cursor names of `verdicts`.
+void read_verdicts(ByteReader& in, TimeMs evaluated_ms, std::span<CursorVerdict> verdicts) {
+  ByteReader previous = in;
+  for (CursorVerdict& verdict : verdicts) {
+    const std::string_view name = verdict.cursor;
+    if (in.read<bool>()) {
+      ByteReader(previous).read(verdict);
+    } else {
+      previous = in;
+      in.read(verdict);
+    }
+    verdict.cursor = name;
+    std::tie(verdict.load, verdict.backlog_entries, verdict.backlog_age_ms) = in.read<Traffic>();
+    shift_recent_times(verdict, evaluated_ms);
   }
 }
 
@@ -41,6 +109,7 @@ void restore_tie(std::vector<CursorVerdict>& verdicts) {
 
 // The names in `topic` may point into `view`, and must not be read afterward.
 void erase_repeated_names(const Topic& topic, model::TopicView& view) {
+  if (view.ns == model::namespace_of(view.name)) view.ns.clear();
   view.name.clear();
   const std::size_t count = std::min(topic.cursors.size(), view.cursors.size());
   for (std::size_t i = 0; i < count; ++i) {
@@ -52,36 +121,42 @@ void erase_repeated_names(const Topic& topic, model::TopicView& view) {
 }  // namespace
 
 // The fields are ordered so that the cheaper reads can stop early.
-TopicRow::TopicRow(const Topic& topic, model::TopicView&& view, TimeMs evaluated_ms)
-    : flags_(TopicFlags::of(topic)), evaluated_ms_(evaluated_ms) {
+TopicRow::TopicRow(const Topic& topic, model::TopicView&& view, TimeMs evaluated_ms) : flags_(TopicFlags::of(topic)) {
   thread_local ByteWriter out;
   out.clear();
   out.write(topic.name);
-  out.write(topic.totals);
+  out.write(evaluated_ms);
   out.write(topic.owners);
   out.write(topic.cursors.size());
   for (const CursorVerdict& verdict : topic.cursors) out.write(verdict.cursor);
   out.write(topic.loaded);
-  for (const CursorVerdict& verdict : topic.cursors) {
-    CursorVerdict without_names = verdict;
-    without_names.topic = {};
-    without_names.cursor = {};
-    out.write(without_names);
-  }
-  out.write(topic.is_projected);
+  write_verdicts(topic.cursors, evaluated_ms, out);
+  out.write(topic.has_own_projection);
   if (topic.projection) out.write(*topic.projection);
-  view_offset_ = out.bytes().size();
+  const auto view_offset = static_cast<ViewOffset>(out.bytes().size());
   erase_repeated_names(topic, view);
   out.write(view);
+  std::memcpy(out.extend(sizeof view_offset), &view_offset, sizeof view_offset);
   bytes_ = model::SharedBytes(out.bytes());
+  set_totals(topic.totals);
 }
+
+void TopicRow::set_totals(const Totals& totals) {
+  thread_local ByteWriter out;
+  out.clear();
+  out.write(totals);
+  totals_.assign(out.bytes());
+}
+
+void TopicRow::read_totals(Totals& totals) const { ByteReader(totals_.view()).read(totals); }
 
 std::string_view TopicRow::name() const { return ByteReader(bytes_.view()).read<std::string_view>(); }
 
 void TopicRow::read_totals(Totals& totals, StorageOwners& owners, std::vector<std::string_view>* cursor_names) const {
   ByteReader in(bytes_.view());
   in.read<std::string_view>();  // the topic's name
-  in.read(totals);
+  in.read<TimeMs>();
+  read_totals(totals);
   in.read(owners);
   if (cursor_names != nullptr) in.read(*cursor_names);
 }
@@ -89,29 +164,38 @@ void TopicRow::read_totals(Totals& totals, StorageOwners& owners, std::vector<st
 void TopicRow::unpack(TimeMs now, Topic& topic) const {
   ByteReader in(bytes_.view());
   in.read(topic.name);
-  in.read(topic.totals);
+  const TimeMs evaluated_ms = in.read<TimeMs>();
+  read_totals(topic.totals);
   in.read(topic.owners);
   topic.cursors.resize(in.read<std::size_t>());
   for (CursorVerdict& verdict : topic.cursors) in.read(verdict.cursor);
   in.read(topic.loaded);
+  read_verdicts(in, evaluated_ms, topic.cursors);
   for (CursorVerdict& verdict : topic.cursors) {
-    const std::string_view cursor_name = verdict.cursor;
-    in.read(verdict);
     verdict.topic = topic.name;
-    verdict.cursor = cursor_name;
-    if (now != evaluated_ms_) advance_verdict(verdict, evaluated_ms_, now);
+    if (now != evaluated_ms) advance_verdict(verdict, evaluated_ms, now);
   }
   restore_tie(topic.cursors);
-  in.read(topic.is_projected);
+  in.read(topic.has_own_projection);
   topic.projection.reset();
   if (flags_.has_projection) in.read(topic.projection.emplace());
   topic.needed_by_rule = flags_.needed_by_rule;
 }
 
 model::TopicView TopicRow::unpack_view() const {
-  ByteReader in(bytes_.view().substr(view_offset_));
+  const std::string_view bytes = bytes_.view();
+  ViewOffset offset = 0;
+  std::memcpy(&offset, &bytes[bytes.size() - sizeof offset], sizeof offset);
+  ByteReader in(bytes.substr(offset));
   model::TopicView view = in.read<model::TopicView>();
   view.name = name();
+  if (view.ns.empty()) view.ns = model::namespace_of(view.name);
+  if (view.cursors.empty()) {
+    Topic topic;
+    unpack(/*now=*/0, topic);  // the cursors of a view have no ages
+    std::ranges::transform(topic.cursors, std::back_inserter(view.cursors), cursor_view_of);
+    return view;
+  }
   Totals totals;
   StorageOwners owners;
   std::vector<std::string_view> cursor_names;

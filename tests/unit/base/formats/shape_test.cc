@@ -250,4 +250,17 @@ TEST_CASE("large integers are clamped") {
   }
 }
 
+TEST_CASE("a response with over a million objects is refused") {
+  const auto read_objects = [](int count) {
+    std::string json = R"({"list":[{})";
+    for (int i = 1; i < count; ++i) json += ",{}";
+    Root root;
+    return read_shape("test", json + "]}", root_shape(), root);
+  };
+  CHECK(read_objects(1'000'000).has_value());
+  const Result<void> refused = read_objects(1'000'001);
+  REQUIRE(refused.has_error());
+  CHECK_THAT(refused.error().text(), Catch::Contains("more than 1,000,000 objects"));
+}
+
 }  // namespace shape_test

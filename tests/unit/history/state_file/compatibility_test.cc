@@ -89,7 +89,7 @@ TEST_CASE("the state file of version 1.0.0 is read") {
   CHECK(saved.clock.at_ms == kLastNightlyPoll);
   CHECK(saved.clock.ahead == Duration{-1500});
   REQUIRE(saved.topics.size() == 1);
-  CHECK(saved.topics[0].name == kTopicName);
+  CHECK(saved.topics[0].name() == kTopicName);
   const history::Topic topic = unpacked(saved.topics[0]);
   REQUIRE(topic.cursors.size() == 2);
 

@@ -148,7 +148,7 @@ TEST_CASE("a topic filter restores only matching topics and no time series") {
   const Recorded recorded;
   const history::SavedTopic& wanted = recorded.latest.history.topics.at(1);
   const LoadedState loaded =
-      state_file::read_state_file(recorded.path, [&](std::string_view topic) { return topic == wanted.name; });
+      state_file::read_state_file(recorded.path, [&](std::string_view topic) { return topic == wanted.name(); });
   REQUIRE(loaded.snapshot);
   history::SavedHistory expected;
   expected.topics = {wanted};

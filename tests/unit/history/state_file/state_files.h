@@ -63,8 +63,8 @@ inline history::Topic unpacked(const history::SavedTopic& saved) {
 inline void check_same(const history::SavedHistory& expected, const history::SavedHistory& actual) {
   REQUIRE(actual.topics.size() == expected.topics.size());
   for (std::size_t i = 0; i < expected.topics.size(); ++i) {
-    REQUIRE(actual.topics[i].name == expected.topics[i].name);
-    INFO(expected.topics[i].name);
+    REQUIRE(actual.topics[i].name() == expected.topics[i].name());
+    INFO(expected.topics[i].name());
     const history::Topic expected_topic = unpacked(expected.topics[i]);
     const history::Topic actual_topic = unpacked(actual.topics[i]);
     REQUIRE(actual_topic.topic_level == expected_topic.topic_level);

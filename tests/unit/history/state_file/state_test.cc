@@ -141,7 +141,7 @@ TEST_CASE("a file that does not fit in memory is restored in part, and kept asid
   REQUIRE(loaded.snapshot);
   CHECK(loaded.problem == Problem::kNone);
   CHECK(loaded.snapshot->omitted > 0);
-  CHECK(loaded.snapshot->history.topics.at(0).name == recorded.latest.history.topics.front().name);
+  CHECK(loaded.snapshot->history.topics.at(0).name() == recorded.latest.history.topics.front().name());
   CHECK(std::ssize(loaded.snapshot->history.topics) + loaded.snapshot->omitted ==
         std::ssize(recorded.latest.history.topics));
 

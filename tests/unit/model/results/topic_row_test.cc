@@ -63,10 +63,33 @@ TEST_CASE("the verdicts of a packed topic keep their details, tie and last consu
   CHECK((healthy.details.empty() && !healthy.tie && !healthy.last_consumer));
 }
 
+TEST_CASE("verdicts that differ only in their traffic keep it exactly, and share the rest") {
+  const std::vector<double> rates{6.024, 0, 1e-9, 1.0 / 3, 2e12, -1.5};
+  results::Topic topic = topic_with(std::vector(rates.size(), verdict("a", "healthy", State::kOk)));
+  for (std::size_t i = 0; i < rates.size(); ++i) {
+    topic.cursors[i].load = model::SubscriptionLoad{.rate_out = rates[i]};
+    topic.cursors[i].backlog_entries = static_cast<std::int64_t>(i);
+    topic.cursors[i].consumers = 1;
+  }
+  const std::size_t alike_bytes = results::TopicRow(topic, model::TopicView{}, kNow).packed_bytes();
+  topic.cursors[3].consumers = 2;
+  const results::TopicRow row(topic, model::TopicView{}, kNow);
+  CHECK(row.packed_bytes() > alike_bytes + 20);
+
+  results::Topic unpacked;
+  row.unpack(kNow, unpacked);
+  REQUIRE(unpacked.cursors.size() == rates.size());
+  for (std::size_t i = 0; i < rates.size(); ++i) {
+    CHECK(unpacked.cursors[i].load == topic.cursors[i].load);
+    CHECK(unpacked.cursors[i].backlog_entries == topic.cursors[i].backlog_entries);
+    CHECK(unpacked.cursors[i].consumers == topic.cursors[i].consumers);
+  }
+}
+
 TEST_CASE("a packed topic keeps its projection") {
   results::Topic topic = topic_with({verdict("a", "first"), verdict("a", "second")});
   const results::TopicRow unprojected(topic, model::TopicView{}, kNow);
-  topic.is_projected = true;
+  topic.has_own_projection = true;
   topic.needed_by_rule = true;
   results::TopicProjection& projection = topic.projection.emplace();
   projection.copies = 2;
@@ -80,7 +103,7 @@ TEST_CASE("a packed topic keeps its projection") {
 
   results::Topic unpacked;
   row.unpack(kNow, unpacked);
-  CHECK((unpacked.is_projected && unpacked.needed_by_rule));
+  CHECK((unpacked.has_own_projection && unpacked.needed_by_rule));
   REQUIRE(unpacked.projection.has_value());
   const results::TopicProjection& restored = *unpacked.projection;
   CHECK((restored.copies == 2 && restored.retention_days == 0 && restored.traffic.bytes_per_day == 1e9));
@@ -93,7 +116,7 @@ TEST_CASE("a packed topic keeps its projection") {
   CHECK((backlog.bytes == 1000 && backlog.max_bytes == results::kUnlimited));
 
   unprojected.unpack(kNow, unpacked);
-  CHECK((!unpacked.is_projected && !unpacked.projection && !unpacked.needed_by_rule));
+  CHECK((!unpacked.has_own_projection && !unpacked.projection && !unpacked.needed_by_rule));
 }
 
 TEST_CASE("a packed topic keeps its view") {

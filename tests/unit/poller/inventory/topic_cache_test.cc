@@ -471,7 +471,7 @@ TEST_CASE("a scalable topic keeps its history when it disappears and returns") {
   REQUIRE(records.size() == 1);
   CHECK(records[0]->name == kScalable);
   CHECK(records[0]->history.seen_ms() == kStart);
-  CHECK(records[0]->history.has_same_content(packed));
+  CHECK(records[0]->history.message() == packed.message());
 }
 
 }  // namespace topic_cache_test

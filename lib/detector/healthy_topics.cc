@@ -1,0 +1,189 @@
+#include "detector/healthy_topics.h"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+#include <optional>
+#include <utility>
+
+#include "detector/bookie/measure_disks.h"
+#include "detector/cursor/cursor_context.h"
+#include "detector/forecast/publish_history.h"
+#include "detector/storage/topic_storage.h"
+#include "detector/topic_totals.h"
+#include "history/topic/in_flight.h"
+#include "model/disk_size.h"
+#include "model/names.h"
+#include "model/policies.h"
+
+namespace tidemark::detector {
+namespace {
+
+using model::Cause;
+using model::namespace_of;
+
+constexpr int kPhases = 256;
+
+// Returns `ns` without its fetch time and topic list checks, so that comparing two polls finds only relevant changes.
+model::NamespaceView without_fetch_details(model::NamespaceView ns) {
+  ns.policies_at_ms.reset();
+  ns.latest_list_check = ns.previous_list_check = nullptr;
+  return ns;
+}
+
+// True if the cursor has a connected client, unless the broker itself advances it, and no backlog that is being
+// watched.
+bool keeps_up(const model::CursorView& cursor, const history::CursorHistory* history) {
+  const bool is_internal = cursor.kind == model::CursorKind::kDedup || cursor.kind == model::CursorKind::kCompaction;
+  if (cursor.backlog_entries.value_or(0) == 0) return is_internal || cursor.consumers > 0 || cursor.connected == true;
+  // The history has samples of every backlog beyond the messages in flight, unless some are delayed.
+  return cursor.consumers > 0 && history != nullptr && history->backlog.is_unwatched();
+}
+
+bool is_healthy(const model::Snapshot& snapshot, const model::TopicView& view, const results::Topic& result,
+                const history::Topic& history) {
+  const results::TopicFlags flags = results::TopicFlags::of(result);
+  if (flags.notable || flags.restored_from_prometheus || flags.needed_by_rule || result.has_own_projection)
+    return false;
+  // The responses of an inspection expire, which can change a verdict.
+  if (!has_only_broker_stats(snapshot, view) || !history.topic_level.growth.is_explained()) return false;
+  for (const model::CursorView& cursor : view.cursors) {
+    if (!keeps_up(cursor, history.find(cursor.name))) return false;
+  }
+  for (const model::CursorVerdict& verdict : result.cursors) {
+    if (verdict.state != model::State::kOk) return false;
+  }
+  // Every poll must count the deleted cursors against the limits of the history.
+  const auto is_deleted = [](const auto& cursor) { return cursor.second.lifetime.removed_ms.has_value(); };
+  return std::ranges::none_of(history.cursors, is_deleted);
+}
+
+// Returns a backlog size below which no rule reports a quota.
+float max_backlog_bytes(const model::Snapshot& snapshot, const model::TopicView& view) {
+  const std::optional<std::int64_t> quota_bytes = model::effective_quota(snapshot, view).limits.bytes;
+  return quota_bytes ? static_cast<float>(*quota_bytes) / 2 : std::numeric_limits<float>::infinity();
+}
+
+// Updates the totals of a topic whose data is a backlog in flight and one kind of acknowledged data. It has not shrunk.
+void follow_traffic(const history::TopicRecord& record, results::TopicTotals& totals) {
+  const history::CarryOver& known = record.carry_over;
+  results::StoredBytes& stored = totals.stored;
+  const std::int64_t added_bytes =
+      record.storage_bytes - stored[Cause::kActiveBacklog] - stored[known.acknowledged_cause];
+  stored[Cause::kActiveBacklog] = std::min(record.backlog_bytes, record.storage_bytes);
+  stored[known.acknowledged_cause] = record.storage_bytes - stored[Cause::kActiveBacklog];
+  if (known.acknowledged_cause != Cause::kUnread) stored.estimated = stored[known.acknowledged_cause];
+
+  const std::optional<double> message_bytes = model::bytes_per_message(record.bytes_in, record.messages_in);
+  totals.extra_copies_bytes += model::size_on_disk(added_bytes, /*entries=*/0, known.copies) - added_bytes;
+  totals.max_uncounted_header_bytes += model::max_header_bytes(added_bytes, message_bytes, known.copies);
+  // Three decimals pack into few bytes.
+  const auto in_bytes = [&](float rate) {
+    return std::round(to_bytes_per_second(rate, message_bytes.value_or(0)) * 1000) / 1000;
+  };
+  totals.published_bytes_per_second = in_bytes(record.rate_in);
+  totals.dispatched_bytes_per_second = in_bytes(record.rate_out);
+}
+
+}  // namespace
+
+HealthyTopics::HealthyTopics(const model::Snapshot& snapshot, const model::Snapshot* before,
+                             const history::History& history, GrowthSum& growth)
+    : snapshot_(snapshot),
+      history_(history),
+      growth_(growth),
+      min_recorded_bytes_(min_recorded_topic_bytes(last_known_disk_capacity_bytes(snapshot))) {
+  if (before == nullptr) return;
+  // Reuse verdicts only if the previous poll was recent. After a longer gap, every topic must be evaluated so that its
+  // history records the gap.
+  const Duration elapsed{snapshot.at_ms - before->at_ms};
+  const Duration max_elapsed = std::min(2 * snapshot.interval, history.options().rhythm_merge);
+  if (elapsed.count() <= 0 || elapsed > max_elapsed) return;
+  if (snapshot.interval != before->interval) return;
+  if (snapshot.version != before->version || snapshot.defaults != before->defaults) return;
+  previous_poll_ms_ = before->at_ms;
+  find_changed_namespaces(*before);
+}
+
+void HealthyTopics::find_changed_namespaces(const model::Snapshot& before) {
+  const auto add_differences = [this](const model::Snapshot& a, const model::Snapshot& b) {
+    for (const auto& [name, ns] : a.namespaces) {
+      const auto other = b.namespaces.find(name);
+      if (other == b.namespaces.end() || without_fetch_details(other->second) != without_fetch_details(ns))
+        changed_namespaces_.insert(name);
+    }
+    for (const auto& [topic, policies] : a.topic_policies) {
+      const auto other = b.topic_policies.find(topic);
+      if (other == b.topic_policies.end() || other->second != policies)
+        changed_namespaces_.emplace(namespace_of(topic));
+    }
+    for (const auto& mark : a.protection_marks.all) {
+      if (!b.protection_marks.all.contains(mark)) changed_namespaces_.emplace(namespace_of(std::get<0>(mark)));
+    }
+  };
+  add_differences(snapshot_, before);
+  add_differences(before, snapshot_);
+}
+
+bool HealthyTopics::is_unchanged(const history::TopicRecord& record) const {
+  if (record.changed || record.history.seen_ms() != previous_poll_ms_) return false;
+  if (history_.has_queued_cursors(record.name)) return false;
+  return changed_namespaces_.empty() || !changed_namespaces_.contains(namespace_of(record.name));
+}
+
+bool HealthyTopics::has_harmless_traffic(const history::TopicRecord& record) const {
+  const history::CarryOver& known = record.carry_over;
+  if (!known.follows_traffic || record.storage_bytes > kMaxTopicBytes) return false;
+  if (record.schedule.reason != history::InspectionReason::kNone) return false;
+  return history::is_in_flight(record.backlog_seconds, history_.options().lag_floor) &&
+         static_cast<float>(record.backlog_bytes) < known.max_backlog_bytes;
+}
+
+bool HealthyTopics::is_due(const history::TopicRecord& record) const {
+  constexpr int kPollsPerEvaluation = 30;
+  const TimeMs period_ms = kPollsPerEvaluation * snapshot_.interval.count();
+  const TimeMs offset_ms = period_ms * record.carry_over.phase / kPhases;
+  return (snapshot_.at_ms + offset_ms) / period_ms != (*previous_poll_ms_ + offset_ms) / period_ms;
+}
+
+bool HealthyTopics::try_carry_over(history::TopicRecord& record) {
+  history::CarryOver& known = record.carry_over;
+  if (!known.is_healthy || !is_unchanged(record) || is_due(record)) return false;
+  if (min_recorded_bytes_ > 0 && record.storage_bytes >= min_recorded_bytes_) return false;
+  if (record.has_new_traffic && !has_harmless_traffic(record)) return false;
+
+  record.history.mark_seen(snapshot_.at_ms);
+  if (!record.has_new_traffic && !known.affects_forecast) return true;
+  record.result.read_totals(totals_);
+  if (std::exchange(record.has_new_traffic, false)) {
+    follow_traffic(record, totals_.topics);
+    record.result.set_totals(totals_);
+    known.affects_forecast = true;
+  }
+  growth_.add_healthy(snapshot_, record, totals_.topics, known.has_uncounted_cursor || record.backlog_seconds > 0);
+  return true;
+}
+
+history::CarryOver HealthyTopics::prepare(const model::TopicView& view, const results::Topic& result,
+                                          const history::Topic& history) const {
+  history::CarryOver known;
+  if (!is_healthy(snapshot_, view, result, history)) return known;
+  const results::TopicTotals& totals = result.totals.topics;
+  const results::StoredBytes& stored = totals.stored;
+  known.is_healthy = true;
+  known.phase = static_cast<std::uint8_t>(std::hash<std::string>{}(view.name) % kPhases);
+  known.max_backlog_bytes = max_backlog_bytes(snapshot_, view);
+  known.acknowledged_cause = cause_by_policy(snapshot_, view);
+  const std::int64_t write_quorum = model::effective_write_quorum(snapshot_, view).value.value_or(1);
+  known.copies = static_cast<std::uint8_t>(model::size_on_disk(/*bytes=*/1, /*entries=*/0, write_quorum));
+  known.has_uncounted_cursor =
+      std::ranges::any_of(view.cursors, std::logical_not{}, &model::CursorView::backlog_entries);
+
+  const std::int64_t plain_bytes = stored[Cause::kActiveBacklog] + stored[known.acknowledged_cause];
+  known.follows_traffic = plain_bytes > 0 && plain_bytes == view.total_bytes && !view.last_offload_failed;
+  known.affects_forecast = totals.published_bytes_per_second > 0 ||
+                           stored.total() != stored[known.acknowledged_cause] || stored[Cause::kUnread] > 0;
+  return known;
+}
+
+}  // namespace tidemark::detector
