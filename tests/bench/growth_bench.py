@@ -17,7 +17,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 from bench.indexed_broker import IndexedBroker  # noqa: E402
 from support.fake_bookie import Bookie  # noqa: E402
-from support.fake_broker import NAMESPACE, Subscription, Topic, topic_name  # noqa: E402
+from support.fake_broker import NAMESPACE, Subscription, Topic, iso, topic_name  # noqa: E402
 from support.fake_scalable import Cursor, ScalableBroker, Segment  # noqa: E402
 from support.program import BINARY, CLEANUP_BINARY, SET_CLOCK, Daemon, Folder, options  # noqa: E402
 from support.prometheus import Prometheus, backfill  # noqa: E402
@@ -51,7 +51,7 @@ def cpu_seconds(*command, expect, **environment):
 
 def plan(url, count, *arguments):
     command = [BINARY, "plan", url, "--out", "plan.yaml", *options(RATES), *arguments]
-    return cpu_seconds(*command, expect=f"lists {count:,} subscription")
+    return cpu_seconds(*command, expect=f"lists {count} subscription")
 
 
 def one_topic(count):
@@ -59,7 +59,7 @@ def one_topic(count):
         with Daemon(broker.url, state__path=os.path.abspath("state"), poll__interval="3s") as daemon:
             daemon.wait_ready()
         plan(broker.url, count, "--state", "state")
-        yield "dry run with history", cpu_seconds(CLEANUP_BINARY, *DRY_RUN, expect=f"Approved: {count:,} ")
+        yield "dry run with history", cpu_seconds(CLEANUP_BINARY, *DRY_RUN, expect=f"Approved: {count} ")
 
 
 class OffloadedTopic(Topic):
@@ -73,7 +73,7 @@ class OffloadedTopic(Topic):
 def offloaded(count):
     with IndexedBroker([OffloadedTopic("orders", *subscriptions(count))]) as broker:
         plan(broker.url, count)
-        yield "dry run", cpu_seconds(CLEANUP_BINARY, *DRY_RUN, expect=f"Approved: {count:,} ")
+        yield "dry run", cpu_seconds(CLEANUP_BINARY, *DRY_RUN, expect=f"Approved: {count} ")
 
 
 def partitions(count):
@@ -87,7 +87,7 @@ def unloaded(count):
     with IndexedBroker([Topic(f"orders-{i}", subscriptions(1)[0], parked=True) for i in range(count)]) as broker:
         broker.loaded = set()
         yield "plan", plan(broker.url, count)
-        yield "dry run", cpu_seconds(CLEANUP_BINARY, *DRY_RUN, expect=f"Approved: {count:,} ")
+        yield "dry run", cpu_seconds(CLEANUP_BINARY, *DRY_RUN, expect=f"Approved: {count} ")
 
 
 def scalable(count):
@@ -116,6 +116,7 @@ def selections(count):
 
 
 def bookies(count):
+    """Before each compaction, all bookies are checked again. So this compares the cost of one compaction."""
     with contextlib.ExitStack() as stack:
         broker = stack.enter_context(IndexedBroker([]))
         urls = [stack.enter_context(Bookie(80)).url for _ in range(count)]
@@ -123,21 +124,25 @@ def bookies(count):
             json.dumps({"clusters": [{"url": broker.url, "bookies": {"urls": urls}}]})
         )
         command = [CLEANUP_BINARY, "--url", broker.url, "--config", "config.yml", "--compact", "--apply", "--yes"]
-        yield "compact", cpu_seconds(*command, expect="20%", LD_PRELOAD=SET_CLOCK, TIDEMARK_SKIP_SLEEPS="1")
+        yield (
+            "one compaction",
+            cpu_seconds(*command, expect="20%", LD_PRELOAD=SET_CLOCK, TIDEMARK_SKIP_SLEEPS="1") / count,
+        )
 
 
 def history(count):
     """Only Prometheus knows that the subscriptions were last used nine hours ago."""
     now, hour = int(time.time()), 3600
     topics = [Topic(f"orders-{i}", Subscription("gone", backlog=120)) for i in range(count)]
-    values = {"back_log": 120, "consumers_count": 0, "last_consumed_flow_timestamp": 1000 * (now - 9 * hour)}
+    values = dict.fromkeys(["consumers_count", "last_consumed_timestamp", "last_mark_delete_advanced_timestamp"], 0)
+    values.update(back_log=120, last_consumed_flow_timestamp=1000 * (now - 9 * hour))
     backfill(
         pathlib.Path.cwd(),
         (
             (
                 f"pulsar_subscription_{name}",
                 {"cluster": "fake", "namespace": NAMESPACE, "topic": topic_name(topic.local), "subscription": "gone"},
-                [(at, value) for at in range(now - 7 * hour, now - 60, 120)],
+                [(at, value) for at in range(now - 7 * hour, now - 360, 120)],
             )
             for name, value in values.items()
             for topic in topics
@@ -145,11 +150,12 @@ def history(count):
     )
     for topic in topics:
         topic.subscriptions[0].extra_stats = {clock: 0 for clock in FIXED_TIMES if clock.startswith("last")}
+        topic.subscriptions[0].extra_cursor = {"lastLedgerSwitchTimestamp": iso(now - 300), "state": "NoLedger"}
     with IndexedBroker(topics) as broker, Prometheus(pathlib.Path.cwd(), []) as prometheus:
         prometheus.wait_for("vector(1)")
         settings = options({**RATES, "detect.abandoned_after": "5h", "restore.timeout": "100s"})
-        command = [BINARY, "scan", broker.url, "--prometheus", prometheus.url, "--format", "json", *settings]
-        yield "scan", cpu_seconds(*command, expect='"evidence":"prometheus"')
+        command = [BINARY, "scan", broker.url, "--prometheus", prometheus.url, *settings]
+        yield "scan", cpu_seconds(*command, expect=f"Subscriptions: {count} abandoned")
 
 
 USUAL_SIZES = {

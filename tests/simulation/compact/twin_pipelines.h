@@ -123,12 +123,20 @@ class TwinPipelines {
 
   void require_same_results() {
     INFO("poll at " << reference.snapshot.at_ms);
-    require_same("JSON", reference.json(), compact.json());
+    const std::string expected_json = reference.json();
+    const std::string actual_json = compact.json();
+    require_same("JSON", expected_json, actual_json);
     require_same("metrics", without_messages_in_flight(reference.metrics()),
                  without_messages_in_flight(compact.metrics()));
     require_same("what-if", reference.what_if(), compact.what_if());
     require_same_histories();
-    require_same("table", reference.table(), compact.table(), /*is_table=*/true);
+    // Whether a cause gets a step depends on its share, so close totals can give other steps.
+    const bool has_same_totals = expected_json == actual_json;
+    const auto table = [&](const Pipeline& pipeline) {
+      const std::string text = pipeline.table();
+      return has_same_totals ? text : text.substr(0, text.find("\nNext step"));
+    };
+    require_same("table", table(reference), table(compact), /*is_table=*/true);
   }
 
   Pipeline reference;
