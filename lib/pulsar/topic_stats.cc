@@ -111,6 +111,7 @@ const formats::Shape<TopicOwner>& owner_broker_shape() {
 }  // namespace
 
 Result<TopicStats> decode_topic_stats(std::string_view body) {
+  if (TopicStats fast; formats::try_read_shape_fast(body, topic_stats_shape(), fast)) return fast;
   TopicStats stats;
   if (auto done = read_shape("stats", body, topic_stats_shape(), stats); done.has_error()) return done.error();
   return stats;

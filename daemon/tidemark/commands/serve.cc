@@ -46,10 +46,9 @@ int run(const ServeArguments& arguments) {
   auto settings = load_settings(common);
   if (!settings) return fail(settings.error());
 #ifdef __GLIBC__
-  // Each poll frees and reallocates buffers of a few megabytes. Allocate buffers up to this size from the heap, which
-  // is faster than mmap(). A fixed limit also stops glibc from raising its mmap threshold, which would fragment the
-  // heap.
-  constexpr int kMaxHeapBufferBytes = 8 << 20;
+  // Each poll frees and reallocates buffers of several megabytes, which would leave holes in the heap. A fixed limit
+  // also stops glibc from raising its mmap threshold.
+  constexpr int kMaxHeapBufferBytes = 1 << 20;
   mallopt(M_MMAP_THRESHOLD, kMaxHeapBufferBytes);      // NOLINT(concurrency-mt-unsafe)
   mallopt(M_TRIM_THRESHOLD, 2 * kMaxHeapBufferBytes);  // NOLINT(concurrency-mt-unsafe)
   // Turn off glibc's fastbins. They postpone merging freed blocks until those have left the CPU cache, which is slow

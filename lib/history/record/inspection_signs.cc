@@ -3,13 +3,15 @@
 #include <algorithm>
 #include <limits>
 
+#include "history/topic/growth.h"
+
 namespace tidemark::history {
 namespace {
 
 // Whether a subscription with consumers, or a replicator, shows signs of not making progress.
-bool may_be_stuck(const pulsar::BrokerStatsTopic& topic) {
-  const auto looks_stuck = [](const pulsar::BrokerStatsSubscription& item) {
-    const bool nothing_sent = item.backlog_entries > 0 && item.load.rate_out == 0;
+bool may_be_stuck(const pulsar::BrokerStatsTopic& topic, bool is_backlog_new) {
+  const auto looks_stuck = [&](const pulsar::BrokerStatsSubscription& item) {
+    const bool nothing_sent = !is_backlog_new && item.backlog_entries > 0 && item.load.rate_out == 0;
     return item.consumers > 0 && (item.load.blocked_on_unacked || nothing_sent);
   };
   return std::any_of(topic.subscriptions.begin(), topic.subscriptions.end(), looks_stuck) ||
@@ -45,8 +47,18 @@ double messages_after_slowest_cursor(const pulsar::BrokerStatsTopic& topic) {
   return bytes_per_message > 0 ? static_cast<double>(topic.backlog_bytes) / bytes_per_message : 0;
 }
 
-InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic) {
-  if (may_be_stuck(topic)) return InspectionReason::kAnomaly;
+bool has_only_new_backlog(const pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now) {
+  const std::int64_t messages = now.messages_in - before.messages_in;
+  const auto is_new = [&](const pulsar::BrokerStatsSubscription& item) {
+    return item.backlog_entries <= messages && item.read_ahead <= messages + 1;
+  };
+  // An entry may be a large batch, so the bytes must fit too.
+  return messages > 0 && std::ranges::all_of(now.subscriptions, is_new) &&
+         explains_growth(messages, now.bytes_in - before.bytes_in, now.backlog_bytes);
+}
+
+InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic, bool is_backlog_new) {
+  if (may_be_stuck(topic, is_backlog_new)) return InspectionReason::kAnomaly;
   auto reason = has_anomaly(topic) ? InspectionReason::kAnomaly : InspectionReason::kNone;
   for (const auto& subscription : topic.subscriptions) {
     if (subscription.consumers > 0) continue;

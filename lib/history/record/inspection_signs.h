@@ -17,9 +17,13 @@ enum class InspectionReason : std::uint8_t {
   kAnomaly             // acknowledgement holes, a stuck or inconsistent backlog, or replication lag
 };
 
+// True if all that any cursor has not acknowledged was published after the response `before`. Whether consumers keep up
+// with such a backlog shows only in the next poll.
+bool has_only_new_backlog(const pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now);
+
 // Returns why the topic's stats and internalStats should be requested, judging only by the cursors in its current
 // broker stats. Never returns kLarge.
-InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic);
+InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic, bool is_backlog_new = false);
 
 // Returns how long the responses of an inspection count as current, if the next one is due after `refresh_interval`.
 // Brokers refresh their bulk stats only once per period, and may omit new cursors until then. So keep using a

@@ -18,6 +18,8 @@ namespace {
 // For this long after a subscription is deleted, a drop in the topic's size triggers an internalStats request, to see
 // which ledgers the broker has freed.
 constexpr Duration kWatchAfterDeletion{24LL * 3600000};
+// After a longer time between two polls, a backlog that was published between them may already be stuck.
+constexpr Duration kMaxAgeOfNewBacklog = std::chrono::seconds{90};
 
 // Whether a subscription changed enough to request the topic's internalStats again. A new consumer count, a new
 // subscription type and a cursor rewind always count. Acknowledgements count only without consumers or after a rewind.
@@ -156,10 +158,10 @@ void ReportedTopic::count_topic_load(OptionalTime before, TimeMs at) {
 }
 
 void ReportedTopic::update_backlog_floors(const pulsar::BrokerStatsTopic* before, const pulsar::BrokerStatsTopic& now,
-                                          TimeMs at) {
+                                          TimeMs at, bool is_backlog_new) {
   constexpr float kSecondsThatCannotBeStuck = 2;  // the slowest cursor has just advanced
   backlog_since_ms = std::nullopt;
-  if (backlog_seconds <= kSecondsThatCannotBeStuck) return backlog_floors.reset();
+  if (is_backlog_new || backlog_seconds <= kSecondsThatCannotBeStuck) return backlog_floors.reset();
   const auto previous = backlog_floors.unpack();
   std::vector<BacklogFloor> floors;
   for (std::size_t i = 0; i < now.subscriptions.size(); ++i) {
@@ -232,12 +234,16 @@ bool ReportedTopic::ingest_broker_stats(pulsar::BrokerStatsTopic response, const
     new_consumers = pulsar::decode_consumers(json, metadata_keys);
   if (std::exchange(must_read_consumers, false)) changed = true;
   store_traffic(response);
-  update_backlog_floors(before, response, at);
-  broker_stats_reason = inspection_reason(response);
-  unacknowledged_span_seconds = static_cast<float>(history::unacknowledged_span_seconds(response));
+  const bool is_backlog_new = has_same_clients && is_within(kMaxAgeOfNewBacklog, broker_stats.at_ms, at) &&
+                              has_only_new_backlog(*before, response);
+  update_backlog_floors(before, response, at, is_backlog_new);
+  broker_stats_reason = inspection_reason(response, is_backlog_new);
+  unacknowledged_span_seconds = is_backlog_new ? 0 : static_cast<float>(history::unacknowledged_span_seconds(response));
   // Move the hash of the JSON out of the response before comparing responses. The hash also changes with fields that
   // Tidemark does not use.
   fingerprint = std::exchange(response.fingerprint, {});
+  // The same JSON in the next poll would show that the backlog has stayed, so it must be decoded.
+  if (is_backlog_new && (response.backlog_bytes > 0 || backlog_seconds > 0)) fingerprint = {};
   response.name.clear();
   if (broker_stats.response.assign(response)) {
     has_new_traffic = true;
@@ -267,8 +273,16 @@ void ReportedTopic::schedule_info_for_new_subscriptions(Duration clock_offset) {
     if (!item.durable || !item.consumers.empty()) continue;
     const bool stored = responses.info != nullptr && find_named(responses.info->cursors, item.name) != nullptr;
     const auto* cursor = responses.internal != nullptr ? find_named(responses.internal->cursors, item.name) : nullptr;
-    const bool reopened = stored && cursor != nullptr && is_newer(cursor->ledger_switched_ms, info_read_ms);
-    auto& refresh = mutable_rare().info_schedule;
+    const OptionalTime opened_ms = cursor != nullptr ? cursor->ledger_switched_ms : std::nullopt;
+    RareTopicState& state = mutable_rare();
+    if (is_newer(opened_ms, state.last_cursor_opened_ms)) {
+      state.last_cursor_opened_ms = opened_ms;
+      state.cursor_opening_seen_ms = stats.at_ms;
+    }
+    // A later poll than the one that showed the opening needs no comparison of clocks.
+    const bool reopened =
+        stored && is_newer(opened_ms, info_read_ms) && !is_after(info.at_ms, state.cursor_opening_seen_ms);
+    Schedule& refresh = state.info_schedule;
     refresh.forced = refresh.forced || !stored || reopened;
     if (reopened) refresh.interval = Duration{0};
   }
@@ -281,8 +295,26 @@ void ReportedTopic::mark_loaded(const std::string& broker, TimeMs at) {
   missing_since_ms = std::nullopt;
 }
 
+void ReportedTopic::reuse_backlog_ages(pulsar::TopicStats& response, TimeMs at) {
+  if (internal.at_ms != at) return;
+  const std::map<std::string, OldestMessage> known = rare().oldest_messages.unpack();
+  const pulsar::InternalStats positions = internal.response.unpack();
+  std::map<std::string, OldestMessage> current;
+  for (pulsar::StatsSubscription& subscription : response.subscriptions) {
+    const pulsar::InternalCursor* cursor = find_named(positions.cursors, subscription.name);
+    if (cursor == nullptr || !cursor->mark_delete || subscription.backlog_entries <= 0) continue;
+    const auto oldest = known.find(subscription.name);
+    if (!subscription.earliest_publish_ms && oldest != known.end() && oldest->second.mark_delete == cursor->mark_delete)
+      subscription.earliest_publish_ms = oldest->second.published_ms;
+    if (subscription.earliest_publish_ms)
+      current[subscription.name] = {*cursor->mark_delete, *subscription.earliest_publish_ms};
+  }
+  if (rare_ || !current.empty()) mutable_rare().oldest_messages = current;
+}
+
 void ReportedTopic::ingest_stats(pulsar::TopicStats response, TimeMs at) {
   sort_by_name(response.subscriptions);
+  reuse_backlog_ages(response, at);
   const auto before = stats.response.unpack();
   if (stats.response && (response.bytes_in < before.bytes_in || response.messages_in < before.messages_in)) {
     count_topic_load(stats.at_ms, at);

@@ -94,6 +94,12 @@ struct UntrackedSize {
   std::int64_t backlog_bytes = 0;
 };
 
+// The publish time of the oldest message behind a cursor's position.
+struct OldestMessage {
+  model::Position mark_delete;
+  TimeMs published_ms = 0;
+};
+
 // The fields of a ReportedTopic that are allocated on demand to save memory. A healthy topic needs them only after it
 // is unloaded, reloaded or moved.
 struct RareTopicState {
@@ -102,6 +108,10 @@ struct RareTopicState {
   // The cursors without consumers whose cached position is outdated, because their backlog has shrunk since the
   // position was read.
   model::Packed<std::set<std::string>> outdated_positions;
+  // By subscription. A broker must read from the bookies for these, so they are not requested again.
+  model::Packed<std::map<std::string, OldestMessage>> oldest_messages;
+  OptionalTime last_cursor_opened_ms;   // the latest opening of a cursor without consumers, on the broker's clock
+  OptionalTime cursor_opening_seen_ms;  // the poll that first showed it
   model::Packed<std::string> parent_shadow_source;  // source topic if this is a partition of a shadow topic
   // When Tidemark last noticed the deletion of a subscription that had no consumers.
   OptionalTime subscription_deletion_seen_ms;
@@ -253,8 +263,11 @@ struct ReportedTopic {
   // Increments the reload counter (`epoch`) for a topic load between the times `before` and `at`. Does nothing if a
   // load in that period has already been counted.
   void count_topic_load(OptionalTime before, TimeMs at);
+  // Remembers the backlog ages in `response`, and fills in those of the cursors that have not moved.
+  void reuse_backlog_ages(pulsar::TopicStats& response, TimeMs at);
   void store_traffic(const pulsar::BrokerStatsTopic& response);
-  void update_backlog_floors(const pulsar::BrokerStatsTopic* before, const pulsar::BrokerStatsTopic& now, TimeMs at);
+  void update_backlog_floors(const pulsar::BrokerStatsTopic* before, const pulsar::BrokerStatsTopic& now, TimeMs at,
+                             bool is_backlog_new);
 
   static inline const RareTopicState kNoRareState{};
   std::unique_ptr<RareTopicState> rare_;

@@ -60,7 +60,7 @@ bool needs_backlog_age(const TopicRecord& entry, TimeMs now, const Options& opti
   const auto ledgers = history::known_ledgers(entry, responses, model::Loaded::kYes);
   return std::ranges::any_of(responses.stats->subscriptions, [&](const auto& item) {
     const auto* cursor = find_named(responses.internal->cursors, item.name);
-    if (!item.durable || cursor == nullptr || !cursor->mark_delete) return false;
+    if (!item.durable || item.earliest_publish_ms || cursor == nullptr || !cursor->mark_delete) return false;
     if (model::classify_cursor_name(item.name, entry.system, {}) != model::CursorKind::kSubscription) return false;
     const auto* ledger = ledgers.ledger_of_next_entry(*cursor->mark_delete);
     if (ledger == nullptr) return false;

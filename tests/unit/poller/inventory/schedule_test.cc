@@ -85,6 +85,20 @@ TEST_CASE("messages in flight on a busy topic cause an inspection in a scan, but
   CHECK(inspected_minutes(in_flight, scan).at(0) == 0);
 }
 
+TEST_CASE("an unsent backlog is inspected once it is older than the previous poll") {
+  const bool is_batched = GENERATE(false, true);
+  const auto stalls_at_minute_20 = [&](int minute, pulsar::BrokerStatsTopic& topic) {
+    const std::int64_t polls_behind = std::clamp(minute, 0, 1) + std::max(0, minute - 20);
+    topic.publishers = 1;
+    topic.messages_in += 100 * minute;
+    topic.bytes_in += 1'000'000 * minute;
+    topic.backlog_bytes = 1'000'000 * polls_behind;
+    topic.subscriptions[0].backlog_entries = (is_batched ? 1 : 100) * polls_behind;
+    topic.rate_in = topic.subscriptions[0].load.rate_out = 0;
+  };
+  CHECK(inspected_minutes(stalls_at_minute_20).at(0) == 21);
+}
+
 TEST_CASE("a new acknowledgment hole is inspected in the poll in which it reaches detect.stuck_after") {
   const auto growing_hole = [](int minute, pulsar::BrokerStatsTopic& topic) { add_hole(topic, 3 + 360 * minute); };
   CHECK(inspected_minutes(growing_hole) == std::vector<int>{10, 20, 30, 40, 50});
@@ -239,6 +253,51 @@ TEST_CASE("a previously unloaded topic is inspected when it loads and while its 
   CHECK_FALSE(entry.ingest_broker_stats(topic, "broker-0:8080", kStart + 2 * kMinute));
   topic.storage_bytes = 0;
   CHECK(entry.ingest_broker_stats(topic, "broker-0:8080", kStart + 3 * kMinute));
+}
+
+TEST_CASE("the age of a backlog is reused until its cursor moves") {
+  history::TopicRecord entry;
+  const auto inspect = [&](int minute, std::int64_t entry_id, OptionalTime published_ms) {
+    pulsar::InternalStats internal;
+    internal.cursors.emplace_back().name = "sub";
+    internal.cursors[0].mark_delete = model::Position{7, entry_id};
+    entry.ingest_internal_stats(internal, kStart + minute * kMinute);
+    pulsar::TopicStats stats;
+    stats.subscriptions.emplace_back().name = "sub";
+    stats.subscriptions[0].backlog_entries = 5;
+    stats.subscriptions[0].earliest_publish_ms = published_ms;
+    entry.ingest_stats(stats, kStart + minute * kMinute);
+    return entry.stats.response.unpack().subscriptions.at(0).earliest_publish_ms;
+  };
+  const OptionalTime published_ms = kStart - kMinute;
+  CHECK(inspect(0, /*entry_id=*/3, published_ms) == published_ms);
+  CHECK(inspect(1, /*entry_id=*/3, {}) == published_ms);
+  CHECK_FALSE(inspect(2, /*entry_id=*/4, {}));
+  CHECK_FALSE(inspect(3, /*entry_id=*/3, {}));
+}
+
+TEST_CASE("the metadata is read once more after a cursor was opened") {
+  history::TopicRecord entry;
+  pulsar::InternalInfo info;
+  info.cursors.emplace_back().name = "sub";
+  const auto wants_info_after_poll = [&](int seconds, TimeMs opened_ms) {
+    const TimeMs now = kStart + seconds * 1000;
+    entry.ingest_info(info, now);
+    inventory::schedule_after_info(entry, now, kIntervals);
+    pulsar::InternalStats internal;
+    internal.cursors.emplace_back().name = "sub";
+    internal.cursors[0].ledger_switched_ms = opened_ms;
+    entry.ingest_internal_stats(internal, now);
+    pulsar::TopicStats stats;
+    stats.subscriptions.emplace_back().name = "sub";
+    entry.ingest_stats(stats, now);
+    entry.schedule_info_for_new_subscriptions(Duration{0});
+    return entry.rare().info_schedule.forced;
+  };
+  CHECK(wants_info_after_poll(0, kStart));
+  CHECK_FALSE(wants_info_after_poll(15, kStart));
+  CHECK(wants_info_after_poll(30, kStart + 29'000));
+  CHECK_FALSE(wants_info_after_poll(45, kStart + 29'000));
 }
 
 TEST_CASE("a backlog that does not shrink despite consumers triggers an inspection") {
