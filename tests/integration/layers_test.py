@@ -77,6 +77,7 @@ HEADERS = {
     "boost/container/": {"detector", "formats", "history"},
     "boost/container_hash/": {"exporter"},
     "boost/flyweight.hpp": {"history"},
+    "boost/interprocess/streams/": {"cleanup"},
     "boost/mp11/": {"model"},
     "boost/pending/disjoint_sets.hpp": {"advice"},
     "boost/pfr/": {"model", "results"},
