@@ -41,6 +41,15 @@ OptionalTime last_read_before_gap(const CursorHistory& history, const Observatio
   return follows_gap || had_gap ? read_ms.or_else(history.pauses.last_use_ms()) : std::nullopt;
 }
 
+// Returns the time from the last read of the position to the last poll, in which polls only counted the consumers.
+InactivePeriod unchecked_period(const CursorHistory& history, Certainty certainty) {
+  const OptionalTime now = history.lifetime.seen_ms;
+  const Coverage& coverage = history.coverage;
+  const OptionalTime from =
+      history.consumers.is_connected() ? now : later_of(coverage.last_position_check_ms, coverage.use_end_ms);
+  return {certainty == Certainty::kProven ? not_before(from, coverage.unbroken_since_ms()) : from, now, certainty};
+}
+
 }  // namespace
 
 void CursorHistory::observe(const Observation& seen, const HistoryOptions& options) {
@@ -48,6 +57,7 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
   if (lifetime.was_replaced_by(cursor)) *this = history_after_recreation(*this, cursor);
   const OptionalTime inactive_since_ms = pauses.last_use_ms() ? OptionalTime{} : inactivity().since_ms;
   const OptionalTime unwatched_since_ms = last_read_before_gap(*this, seen, options.rhythm_merge);
+  const InactivePeriod unchecked = unchecked_period(*this, Certainty::kProven);
   const bool has_new_creation_date = lifetime.observe(seen);
 
   const auto visit = consumers.observe(seen, coverage.first_position_check_ms);
@@ -80,6 +90,11 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
     const Facts facts = source.facts({seen, changes, *this});
     if (!facts.empty()) evidence.add(facts, source.id, seen.now);
   }
+  // The first read after a gap in the monitoring also confirms the time that was watched before the gap.
+  const bool is_first_read =
+      changes.check.at && move.previous && is_before(unchecked.from, coverage.unbroken_since_ms());
+  if (is_first_read && !move.may_hide_use && !use.latest)
+    evidence.add({.quiet = {unchecked}}, kPollsSourceId, seen.now);
 }
 
 // Returns how long the cursor has been inactive. The time since its position was last read counts as inactive too,
@@ -87,11 +102,8 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
 SourcedInactivity CursorHistory::inactivity(const BacklogStart& backlog_start) const {
   if (!lifetime.seen_ms) return {};
   const auto now = *lifetime.seen_ms;
-  const auto unchecked_ms =
-      consumers.is_connected() ? now : later_of(coverage.last_position_check_ms, coverage.use_end_ms);
   auto current = evidence;
-  current.add({.quiet = {{unchecked_ms, now, Certainty::kLikely},
-                         {not_before(unchecked_ms, coverage.unbroken_since_ms()), now, Certainty::kProven}}},
+  current.add({.quiet = {unchecked_period(*this, Certainty::kLikely), unchecked_period(*this, Certainty::kProven)}},
               kPollsSourceId, now);
   return current.inactivity(now, not_after(backlog_start.estimate(), backlog.began_ms));
 }
