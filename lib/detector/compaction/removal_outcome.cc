@@ -24,6 +24,8 @@ namespace {
 
 using Bookies = std::span<const model::BookieView>;
 
+constexpr double kMaxEqualSpread = 0.02;  // disks count as equal if they differ by at most this share of their size
+
 double used_bytes_of(const model::BookieView& bookie) {
   return mean_usage(bookie).value_or(0) * static_cast<double>(bookie.capacity_bytes.value_or(0));
 }
@@ -36,7 +38,6 @@ double live_bytes_of(const model::BookieView& bookie) {
 // Sets the outcome's disks, if they lose `bytes` together. A bookie spreads its ledgers evenly over its directories, so
 // its fullest one stands for it.
 void add_disks(const BookieFacts& facts, Bookies registered, std::int64_t bytes, RemovalOutcome& outcome) {
-  constexpr double kMaxEqualSpread = 0.02;
   const std::vector<results::Disk> disks = list_bookie_disks(facts.bookies, /*now=*/0, facts.cluster);
   std::vector<DiskOutcome> fullest_by_bookie;
   for (const model::BookieView& bookie : registered) {
@@ -99,9 +100,8 @@ bool has_much_outside_topics(const BookieFacts& facts, Bookies registered) {
   return excess_bytes > 0;
 }
 
-// True if a bookie may end over ten points above its estimate. New ledgers are spread evenly, so bookies with equal
-// amounts of data have equal shares of every backlog. If they differ, as after bookies were added, a share can be wrong
-// by that difference. A bookie still loses whatever the others are too small to hold.
+// True if a bookie may end over ten points above its estimate. Only equal amounts of data show that ledgers were spread
+// evenly. Otherwise a bookie may hold none of the removed data, except what the others are too small to hold.
 bool is_placement_uncertain(Bookies registered, const FreedByBookie& freed) {
   constexpr double kMaxError = 0.1;
   const bool all_report_live_data =
@@ -114,8 +114,9 @@ bool is_placement_uncertain(Bookies registered, const FreedByBookie& freed) {
   double all_kept_bytes = 0;
   for (const model::BookieView& bookie : registered) all_kept_bytes += kept_bytes(bookie);
   return std::ranges::any_of(registered, [&](const model::BookieView& bookie) {
-    const double error = std::min({difference, freed_bytes(bookie), all_kept_bytes - kept_bytes(bookie)});
-    return error > kMaxError * static_cast<double>(bookie.capacity_bytes.value_or(0));
+    const auto capacity = static_cast<double>(bookie.capacity_bytes.value_or(0));
+    const double error = std::min(freed_bytes(bookie), all_kept_bytes - kept_bytes(bookie));
+    return difference > kMaxEqualSpread * capacity && error > kMaxError * capacity;
   });
 }
 

@@ -82,8 +82,10 @@ TEST_CASE("a removal from unequal disks promises the usage of the fullest, and n
 TEST_CASE("no usage is promised if the fullest bookie may hold much less than its share of the removed data") {
   CHECK(sentence_of(remove_gb(bookies_at({0.8, 0.8, 0.4, 0.4}), 70)) ==
         "It would free 70.0 GB; the effect on each disk is unknown, because the bookies hold unequal amounts of data.");
-  // The amounts differ little.
-  CHECK(remove_gb(bookies_at({0.8, 0.8, 0.72, 0.72}), 100).is_promised());
+  // The other two bookies can hold all of the removed data.
+  CHECK(remove_gb(bookies_at({0.9, 0.8, 0.8}), 65).obstacle == Obstacle::kUnevenData);
+  CHECK(remove_gb(bookies_at({0.84, 0.8, 0.8}), 65).obstacle == Obstacle::kUnevenData);
+  CHECK(remove_gb(bookies_at({0.8, 0.8, 0.79, 0.79}), 100).is_promised());
   // So little remains that each bookie must lose nearly everything.
   CHECK(remove_gb(bookies_at({0.8, 0.4}), 55).is_promised());
 }
