@@ -44,24 +44,28 @@ function(tidemark_precompiled_header name)
 endfunction()
 
 # Sets up a target from the arguments that the functions below share:
-#   SRCS  source files; by default every .cc file in and below the current folder, except in a subfolder that
-#         has its own CMakeLists.txt
-#   DEPS  Tidemark libraries whose headers the target includes
-#   LIBS  third-party targets
-#   PCH   precompiled header in cmake/pch; by default "common"
+#   SRCS   source files; by default every .cc file in and below the current folder
+#   DEPS   Tidemark libraries whose headers the target includes
+#   LIBS   third-party targets
+#   PCH    precompiled header in cmake/pch; by default "common"
+#   UNITS  subfolders that a unity build compiles separately, to limit the compiler's memory
 # A unity build compiles each target as one unit, so file-local names must be unique within a target.
 function(tidemark_configure_target target)
-  cmake_parse_arguments(ARG "" "PCH" "SRCS;DEPS;LIBS" PCH common ${ARGN})
+  cmake_parse_arguments(ARG "" "PCH" "SRCS;DEPS;LIBS;UNITS" PCH common ${ARGN})
   if(NOT ARG_SRCS)
     file(GLOB_RECURSE ARG_SRCS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc)
-    file(GLOB nested_lists RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS */CMakeLists.txt)
-    foreach(nested_list IN LISTS nested_lists)
-      cmake_path(GET nested_list PARENT_PATH subfolder)
-      list(FILTER ARG_SRCS EXCLUDE REGEX "^${subfolder}/")
-    endforeach()
   endif()
   target_sources(${target} PRIVATE ${ARG_SRCS})
   set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
+  if(ARG_UNITS)
+    set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
+    set_source_files_properties(${ARG_SRCS} PROPERTIES UNITY_GROUP rest)
+    foreach(unit IN LISTS ARG_UNITS)
+      set(sources ${ARG_SRCS})
+      list(FILTER sources INCLUDE REGEX "^${unit}/")
+      set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${unit})
+    endforeach()
+  endif()
   if(TIDEMARK_EDITING)
     list(FILTER ARG_SRCS INCLUDE REGEX "${TIDEMARK_EDITING}")
     set_property(SOURCE ${ARG_SRCS} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)

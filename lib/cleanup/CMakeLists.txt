@@ -1,1 +1,1 @@
-tidemark_library(cleanup PCH asio DEPS async base bookie config detector formats history inventory model pulsar results retention LIBS yaml-cpp::yaml-cpp)
+tidemark_library(cleanup PCH asio DEPS base config detector history http model poller pulsar LIBS yaml-cpp::yaml-cpp)

@@ -1,1 +1,1 @@
-tidemark_library(config DEPS base formats model LIBS yaml-cpp::yaml-cpp)
+tidemark_library(config DEPS base model LIBS yaml-cpp::yaml-cpp)

@@ -1,1 +1,1 @@
-tidemark_library(detector DEPS base config formats history model results retention LIBS fmt::fmt)
+tidemark_library(detector DEPS base config history model pulsar LIBS fmt::fmt)

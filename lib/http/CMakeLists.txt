@@ -1,2 +1,3 @@
-tidemark_library(http PCH asio DEPS async base formats LIBS tidemark_asio fmt::fmt yaml-cpp::yaml-cpp crypt)
-add_subdirectory(async)
+tidemark_library(http PCH asio DEPS base LIBS tidemark_asio fmt::fmt yaml-cpp::yaml-cpp crypt)
+# This file holds the implementation of Asio and Beast, and must be the first to include their headers.
+set_source_files_properties(async/impl_src.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON SKIP_UNITY_BUILD_INCLUSION ON)

@@ -1,2 +1,1 @@
-tidemark_library(model DEPS base formats)
-add_subdirectory(results)
+tidemark_library(model DEPS base)

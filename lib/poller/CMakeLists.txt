@@ -1,5 +1,2 @@
 # Reads a cluster: inventory decides what to request and merges the responses, and collect sends the requests.
-add_subdirectory(inventory)
-add_subdirectory(recording)
-add_subdirectory(collect)
-add_subdirectory(prometheus_reader)
+tidemark_library(poller PCH asio UNITS inventory DEPS base config history http model pulsar)

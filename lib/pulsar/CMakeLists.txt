@@ -1,3 +1,1 @@
-tidemark_library(pulsar DEPS base formats model LIBS ${XXHASH_LIBRARY})
-add_subdirectory(bookie)
-add_subdirectory(retention)
+tidemark_library(pulsar DEPS base model LIBS ${XXHASH_LIBRARY})

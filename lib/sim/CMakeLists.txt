@@ -1,2 +1,2 @@
 # A simulated Pulsar cluster, for `tidemark demo` and the tests.
-tidemark_library(sim DEPS async base formats model LIBS fmt::fmt)
+tidemark_library(sim DEPS base http model LIBS fmt::fmt)

@@ -10,7 +10,7 @@ bench_program(evaluate_bench DEPS detector)
 bench_program(groups_bench DEPS detector)
 bench_program(history_bench DEPS detector)
 
-bench_program(state_bench DEPS state_file)
+bench_program(state_bench DEPS history)
 
 set(input ${CMAKE_CURRENT_BINARY_DIR}/smoke.json)
 add_test(NAME bench_input COMMAND python3 -B -m bench.write_broker_stats 1000 ${input} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/tests)

@@ -10,10 +10,10 @@ function(unit_test_program name)
   tidemark_unit_test(${name} SRCS ${sources} ${ARG_UNPARSED_ARGUMENTS})
 endfunction()
 
-unit_test_program(base DEPS base bookie config formats http pulsar retention sim LIBS tidemark_rapidjson
+unit_test_program(base DEPS base config http pulsar sim LIBS tidemark_rapidjson
                   FOLDERS base config http pulsar sim)
-unit_test_program(detector DEPS advice detector inventory results FOLDERS advice detector model)
-unit_test_program(poller DEPS collect detector inventory prometheus_reader recording state_file FOLDERS history poller)
+unit_test_program(detector DEPS advice detector model poller FOLDERS advice detector model)
+unit_test_program(poller DEPS detector history poller FOLDERS history poller)
 unit_test_program(output DEPS daemon LIBS tidemark_rapidjson FOLDERS cleanup daemon exporter report)
 
 # Used by tests/integration/report.

@@ -1,1 +1,0 @@
-tidemark_library(state_file DEPS base history LIBS zstd::zstd)

@@ -1,1 +1,0 @@
-tidemark_library(results DEPS base model)

@@ -1,1 +1,0 @@
-tidemark_library(recording DEPS base bookie formats model pulsar)

@@ -1,1 +1,0 @@
-tidemark_library(bookie DEPS base formats model)

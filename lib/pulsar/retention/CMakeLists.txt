@@ -1,1 +1,0 @@
-tidemark_library(retention DEPS base model)
