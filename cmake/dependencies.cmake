@@ -11,7 +11,7 @@ add_library(tidemark_rapidjson INTERFACE)
 target_include_directories(tidemark_rapidjson SYSTEM INTERFACE ${RAPIDJSON_INCLUDE_DIRS})
 target_compile_definitions(tidemark_rapidjson INTERFACE RAPIDJSON_HAS_STDSTRING=1)
 
-# Beast and Asio are compiled once, in lib/http/async/impl_src.cc.
+# Beast and Asio are compiled once, in lib/http/impl_src.cc.
 add_library(tidemark_asio INTERFACE)
 target_link_libraries(tidemark_asio INTERFACE Boost::headers OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 target_compile_definitions(tidemark_asio INTERFACE BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION

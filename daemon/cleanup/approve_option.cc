@@ -12,8 +12,8 @@
 #include <string_view>
 #include <utility>
 
-#include "base/formats/text/display_text.h"
-#include "base/formats/text/escape.h"
+#include "base/text/display_text.h"
+#include "base/text/escape.h"
 #include "base/units.h"
 #include "cleanup/plan_groups.h"
 #include "detector/naming/generated.h"

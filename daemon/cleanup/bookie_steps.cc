@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/formats/text/escape.h"
 #include "base/result.h"
+#include "base/text/escape.h"
 #include "cleanup/bookies/bookie_compactor.h"
 #include "cleanup/bookies/bookie_set.h"
 #include "cleanup/guard.h"

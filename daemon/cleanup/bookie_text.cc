@@ -6,9 +6,9 @@
 #include <functional>
 #include <set>
 
-#include "base/formats/text/display_text.h"
-#include "base/formats/text/escape.h"
 #include "base/rounded.h"
+#include "base/text/display_text.h"
+#include "base/text/escape.h"
 #include "base/units.h"
 
 namespace tidemark::daemon {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "base/formats/text/display_text.h"
-#include "base/formats/text/escape.h"
+#include "base/text/display_text.h"
+#include "base/text/escape.h"
 #include "daemon/cleanup/console.h"
 #include "daemon/cleanup/review.h"
 

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "base/formats/text/escape.h"
 #include "base/result.h"
+#include "base/text/escape.h"
 #include "base/units.h"
 #include "daemon/shared/cli/progress_line.h"
 

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "advice/keep_commands.h"
-#include "base/formats/text/utf8.h"
+#include "base/text/utf8.h"
 #include "base/units.h"
 #include "cleanup/plan_keeps.h"
 #include "cleanup/safeguards.h"

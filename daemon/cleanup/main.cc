@@ -16,8 +16,8 @@
 #include <thread>
 #include <utility>
 
-#include "base/formats/text/display_text.h"
-#include "base/formats/text/escape.h"
+#include "base/text/display_text.h"
+#include "base/text/escape.h"
 #include "base/units.h"
 #include "cleanup/apply/executor.h"
 #include "cleanup/bookies/bookie_set.h"

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/formats/text/escape.h"
+#include "base/text/escape.h"
 
 namespace tidemark::daemon {
 namespace {

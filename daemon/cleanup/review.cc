@@ -11,8 +11,8 @@
 #include <set>
 #include <sstream>
 
-#include "base/formats/text/escape.h"
 #include "base/text.h"
+#include "base/text/escape.h"
 #include "base/units.h"
 #include "cleanup/plan_groups.h"
 #include "cleanup/risks.h"

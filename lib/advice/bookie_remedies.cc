@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "advice/risk.h"
-#include "base/formats/text/display_text.h"
-#include "base/formats/text/escape.h"
+#include "base/text/display_text.h"
+#include "base/text/escape.h"
 #include "detector/bookie/garbage.h"
 #include "detector/compaction/compaction_safety.h"
 

@@ -11,8 +11,8 @@
 #include "advice/risk.h"
 #include "advice/usage/backlogs.h"
 #include "advice/usage/usage.h"
-#include "base/formats/text/display_text.h"
 #include "base/lookup.h"
+#include "base/text/display_text.h"
 #include "base/units.h"
 
 namespace tidemark::advice {

@@ -6,9 +6,9 @@
 #include <array>
 #include <ranges>
 
-#include "base/formats/text/display_text.h"
-#include "base/formats/text/escape.h"
 #include "base/lookup.h"
+#include "base/text/display_text.h"
+#include "base/text/escape.h"
 #include "model/name_glob.h"
 #include "model/names.h"
 

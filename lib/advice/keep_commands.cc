@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "base/formats/text/display_text.h"
+#include "base/text/display_text.h"
 
 namespace tidemark::advice {
 namespace {

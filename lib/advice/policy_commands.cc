@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "advice/command.h"
-#include "base/formats/text/display_text.h"
+#include "base/text/display_text.h"
 #include "model/names.h"
 #include "model/policies.h"
 #include "model/snapshot.h"

@@ -15,7 +15,7 @@
 
 #include "base/units.h"
 #include "cleanup/function_registry.h"
-#include "http/async/spawn.h"
+#include "http/spawn.h"
 #include "model/version.h"
 #include "pulsar/cluster_responses.h"
 

@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "base/formats/text/display_text.h"
+#include "base/text/display_text.h"
 #include "cleanup/safeguards.h"
 #include "detector/cursor/expiration.h"
 #include "model/policies.h"

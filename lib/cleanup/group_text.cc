@@ -5,7 +5,7 @@
 
 #include <utility>
 
-#include "base/formats/text/display_text.h"
+#include "base/text/display_text.h"
 #include "base/units.h"
 #include "model/names.h"
 

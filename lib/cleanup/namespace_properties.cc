@@ -5,7 +5,7 @@
 #include <thread>
 #include <utility>
 
-#include "base/formats/json/json_writer.h"
+#include "base/json/json_writer.h"
 #include "base/lookup.h"
 #include "cleanup/safeguards.h"
 #include "pulsar/cluster_responses.h"

@@ -6,8 +6,8 @@
 #include <deque>
 #include <utility>
 
-#include "base/formats/text/display_text.h"
 #include "base/lookup.h"
+#include "base/text/display_text.h"
 #include "base/units.h"
 #include "cleanup/expiration_advice.h"
 #include "cleanup/plan_groups.h"

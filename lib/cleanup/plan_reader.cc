@@ -10,11 +10,11 @@
 #include <span>
 #include <utility>
 
-#include "base/formats/text/escape.h"
-#include "base/formats/text/utf8.h"
-#include "base/formats/text/yaml_merge_key.h"
 #include "base/replace.h"
 #include "base/text.h"
+#include "base/text/escape.h"
+#include "base/text/utf8.h"
+#include "base/text/yaml_merge_key.h"
 #include "base/units.h"
 #include "base/url.h"
 #include "cleanup/plan_formats.h"

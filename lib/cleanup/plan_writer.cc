@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/formats/json/json_writer.h"
-#include "base/formats/text/escape.h"
+#include "base/json/json_writer.h"
+#include "base/text/escape.h"
 #include "base/units.h"
 #include "cleanup/plan_formats.h"
 #include "cleanup/plan_groups.h"

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "base/formats/text/escape.h"
-#include "base/formats/text/utf8.h"
+#include "base/text/escape.h"
+#include "base/text/utf8.h"
 #include "base/units.h"
 #include "model/names.h"
 #include "model/policies.h"

@@ -9,7 +9,7 @@
 #include <tuple>
 #include <utility>
 
-#include "base/formats/json/json_writer.h"
+#include "base/json/json_writer.h"
 #include "base/units.h"
 #include "model/policies.h"
 

@@ -8,9 +8,9 @@
 #include <map>
 #include <sstream>
 
-#include "base/formats/json/sax_reader.h"
-#include "base/formats/text/base64.h"
+#include "base/json/sax_reader.h"
 #include "base/syntax.h"
+#include "base/text/base64.h"
 #include "base/url.h"
 #include "config/string_checks.h"
 

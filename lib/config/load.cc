@@ -17,8 +17,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/formats/text/yaml_merge_key.h"
 #include "base/text.h"
+#include "base/text/yaml_merge_key.h"
 #include "config/keys.h"
 #include "config/string_checks.h"
 

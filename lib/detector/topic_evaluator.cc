@@ -7,10 +7,9 @@
 #include <numeric>
 #include <utility>
 
-#include "base/formats/text/escape.h"
 #include "base/log.h"
 #include "base/rounded.h"
-#include "detector/causes/backlog_causes.h"
+#include "base/text/escape.h"
 #include "detector/cursor/usual_pause.h"
 #include "detector/cursor/verdict.h"
 #include "detector/forecast/constants.h"
@@ -20,6 +19,7 @@
 #include "detector/removed.h"
 #include "detector/retained_findings.h"
 #include "detector/rules/registry.h"
+#include "detector/storage/backlog_causes.h"
 #include "detector/storage/topic_storage.h"
 #include "detector/topic_totals.h"
 #include "model/disk_size.h"

@@ -11,7 +11,7 @@
 #include <tuple>
 #include <utility>
 
-#include "base/formats/text/escape.h"
+#include "base/text/escape.h"
 #include "exporter/metric_families.h"
 #include "exporter/partly_read.h"
 

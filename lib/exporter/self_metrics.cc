@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/formats/text/escape.h"
+#include "base/text/escape.h"
 #include "exporter/metric_families.h"
 #include "exporter/process_stats.h"
 

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "base/ascii.h"
-#include "base/formats/text/escape.h"
-#include "base/formats/text/utf8.h"
 #include "base/name_pattern.h"
+#include "base/text/escape.h"
+#include "base/text/utf8.h"
 #include "base/tokens.h"
 #include "model/names.h"
 #include "model/properties.h"

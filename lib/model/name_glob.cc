@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <boost/algorithm/string/replace.hpp>
 
-#include "base/formats/text/escape.h"
+#include "base/text/escape.h"
 #include "model/finding.h"
 
 namespace tidemark::model {

@@ -4,8 +4,8 @@
 #include <optional>
 #include <utility>
 
-#include "base/formats/json/sax_reader.h"
-#include "base/formats/json/shape.h"
+#include "base/json/sax_reader.h"
+#include "base/json/shape.h"
 #include "pulsar/fields.h"
 #include "pulsar/response_shapes.h"
 

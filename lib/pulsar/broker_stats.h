@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/formats/json/member_splitter.h"
+#include "base/json/member_splitter.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "model/subscription_load.h"

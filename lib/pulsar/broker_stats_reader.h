@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/formats/json/member_splitter.h"
+#include "base/json/member_splitter.h"
 #include "base/result.h"
 #include "pulsar/broker_stats.h"
 

@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "base/formats/json/sax_reader.h"
-#include "base/formats/json/shape.h"
+#include "base/json/sax_reader.h"
+#include "base/json/shape.h"
 #include "base/syntax.h"
 #include "base/text.h"
 #include "base/tokens.h"

@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "base/formats/json/shape.h"
+#include "base/json/shape.h"
 #include "base/time.h"
 #include "base/url.h"
 #include "model/ledgers.h"

@@ -1,6 +1,6 @@
 // Streaming decoder for JSON arrays of names.
 
-#include "base/formats/json/sax_reader.h"
+#include "base/json/sax_reader.h"
 #include "pulsar/cluster_responses.h"
 
 namespace tidemark::pulsar {

@@ -14,8 +14,8 @@
 
 #include "advice/cursor_remedies.h"
 #include "base/units.h"
-#include "detector/causes/backlog_causes.h"
 #include "detector/cursor/verdict.h"
+#include "detector/storage/backlog_causes.h"
 #include "model/consumer_identity.h"
 #include "report/text/display_text.h"
 

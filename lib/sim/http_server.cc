@@ -5,7 +5,7 @@
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http/read.hpp>
 
-#include "http/async/spawn.h"
+#include "http/spawn.h"
 
 namespace tidemark::sim {
 

@@ -1,7 +1,7 @@
 // Fuzzes the Prometheus text parser and the bookie metrics decoder.
 #include <algorithm>
 
-#include "base/formats/prometheus/metrics_reader.h"
+#include "base/text/metrics_reader.h"
 #include "fuzz/fuzz.h"
 #include "pulsar/bookie/metrics.h"
 

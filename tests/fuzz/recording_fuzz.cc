@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "fuzz/memory_file.h"
-#include "poller/recording/recording.h"
+#include "poller/recording.h"
 
 namespace {
 

@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-#include "detector/causes/backlog_causes.h"
+#include "detector/storage/backlog_causes.h"
 #include "detector/topic_totals.h"
 #include "model/results/builder.h"
 #include "support/poll.h"

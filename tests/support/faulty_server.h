@@ -10,8 +10,8 @@
 #include <optional>
 
 #include "base/time.h"
-#include "http/async/spawn.h"
 #include "http/server/server.h"
+#include "http/spawn.h"
 #include "sim/http_server.h"
 
 namespace tidemark::test {

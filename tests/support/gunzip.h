@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/formats/text/gzip.h"
+#include "base/text/gzip.h"
 
 namespace tidemark::formats {
 

@@ -8,7 +8,7 @@
 #include <ranges>
 #include <utility>
 
-#include "base/formats/json/sax_reader.h"
+#include "base/json/sax_reader.h"
 #include "base/syntax.h"
 #include "daemon/shared/cli/progress_bar.h"
 #include "daemon/shared/monitor/from_settings.h"

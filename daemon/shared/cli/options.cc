@@ -6,9 +6,9 @@
 #include <iostream>
 #include <utility>
 
-#include "base/formats/text/escape.h"
 #include "base/log.h"
 #include "base/small_file.h"
+#include "base/text/escape.h"
 #include "base/url.h"
 #include "config/client_conf.h"
 #include "config/load.h"

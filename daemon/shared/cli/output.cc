@@ -7,8 +7,8 @@
 #include <iostream>
 
 #include "daemon/shared/cli/selection_options.h"
-#include "report/text/csv.h"
-#include "report/text/json.h"
+#include "report/csv.h"
+#include "report/json.h"
 #include "report/text/tables.h"
 
 namespace tidemark::daemon {

@@ -9,8 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/formats/text/display_text.h"
 #include "base/log.h"
+#include "base/text/display_text.h"
 #include "daemon/shared/cli/output.h"
 
 namespace tidemark::daemon {

@@ -14,7 +14,7 @@
 
 #include "daemon/shared/monitor/credential_paths.h"
 #include "detector/bookie/status.h"
-#include "http/async/spawn.h"
+#include "http/spawn.h"
 #include "poller/prometheus_reader/trend_queries.h"
 
 namespace tidemark::daemon {

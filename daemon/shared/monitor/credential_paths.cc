@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "advice/command.h"
-#include "base/formats/text/escape.h"
 #include "base/syntax.h"
+#include "base/text/escape.h"
 #include "config/settings.h"
 
 namespace tidemark::daemon {

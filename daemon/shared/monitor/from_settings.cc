@@ -11,8 +11,8 @@
 #include <string>
 #include <utility>
 
-#include "base/formats/text/display_text.h"
 #include "base/text.h"
+#include "base/text/display_text.h"
 #include "config/metadata_keys.h"
 #include "http/client/oauth2.h"
 

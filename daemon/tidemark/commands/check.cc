@@ -11,8 +11,8 @@
 #include <optional>
 #include <vector>
 
-#include "base/formats/text/escape.h"
 #include "base/lookup.h"
+#include "base/text/escape.h"
 #include "base/units.h"
 #include "daemon/shared/cli/options.h"
 #include "daemon/shared/cli/run_blocking.h"

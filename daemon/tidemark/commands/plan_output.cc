@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/formats/text/display_text.h"
-#include "base/formats/text/escape.h"
+#include "base/text/display_text.h"
+#include "base/text/escape.h"
 #include "base/units.h"
 #include "cleanup/keep_store.h"
 #include "cleanup/plan_formats.h"

@@ -11,8 +11,8 @@
 #include "daemon/shared/monitor/cluster_monitor.h"
 #include "daemon/tidemark/commands/commands.h"
 #include "daemon/tidemark/commands/output_file.h"
-#include "http/async/spawn.h"
-#include "poller/recording/recording.h"
+#include "http/spawn.h"
+#include "poller/recording.h"
 
 namespace tidemark::daemon {
 namespace {

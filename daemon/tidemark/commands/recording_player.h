@@ -15,7 +15,7 @@
 #include "model/snapshot.h"
 #include "poller/inventory/inventory.h"
 #include "poller/inventory/options.h"
-#include "poller/recording/recording.h"
+#include "poller/recording.h"
 
 namespace tidemark::daemon {
 

@@ -16,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/formats/text/escape.h"
+#include "base/text/escape.h"
 #include "base/time.h"
 #include "base/units.h"
 #include "cleanup/group_text.h"

@@ -12,7 +12,7 @@
 #include "daemon/shared/monitor/cluster_monitor.h"
 #include "daemon/tidemark/server/service_context.h"
 #include "history/state_file/state_file.h"
-#include "http/async/spawn.h"
+#include "http/spawn.h"
 
 namespace tidemark::daemon {
 

@@ -11,7 +11,7 @@
 #include "daemon/tidemark/server/poll_log.h"
 #include "daemon/tidemark/server/service_context.h"
 #include "daemon/tidemark/server/state_publisher.h"
-#include "http/async/spawn.h"
+#include "http/spawn.h"
 
 namespace tidemark::daemon {
 

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/formats/text/escape.h"
 #include "base/log.h"
+#include "base/text/escape.h"
 #include "base/units.h"
 #include "daemon/shared/monitor/access_text.h"
 

@@ -9,8 +9,8 @@
 #include "daemon/tidemark/server/cluster_set.h"
 #include "daemon/tidemark/server/service_context.h"
 #include "daemon/tidemark/server/web_config_watcher.h"
-#include "http/async/spawn.h"
 #include "http/server/server.h"
+#include "http/spawn.h"
 
 namespace tidemark::daemon {
 

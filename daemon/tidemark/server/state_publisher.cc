@@ -8,7 +8,7 @@
 #include "config/rule_list.h"
 #include "daemon/shared/monitor/from_settings.h"
 #include "detector/compaction/full_disks.h"
-#include "http/async/spawn.h"
+#include "http/spawn.h"
 
 namespace tidemark::daemon {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "advice/advice.h"
-#include "base/formats/json/json_writer.h"
+#include "base/json/json_writer.h"
 #include "daemon/shared/monitor/cluster_monitor.h"
 #include "daemon/shared/monitor/credential_paths.h"
 #include "daemon/tidemark/web/audience.h"

@@ -12,7 +12,7 @@
 #include "daemon/tidemark/web/scope.h"
 #include "detector/rules/registry.h"
 #include "model/name_glob.h"
-#include "report/text/json.h"
+#include "report/json.h"
 
 namespace tidemark::daemon::web {
 namespace {

@@ -3,10 +3,10 @@
 
 #include <optional>
 
-#include "base/formats/json/json_writer.h"
+#include "base/json/json_writer.h"
 #include "model/consumer_identity.h"
 #include "model/results/groups.h"
-#include "report/text/json.h"
+#include "report/json.h"
 
 namespace tidemark::daemon::web {
 

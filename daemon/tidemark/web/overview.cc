@@ -7,7 +7,7 @@
 #include "daemon/tidemark/web/finding_groups.h"
 #include "daemon/tidemark/web/json_values.h"
 #include "detector/bookie/disks.h"
-#include "report/text/json.h"
+#include "report/json.h"
 
 namespace tidemark::daemon::web {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "base/formats/text/gzip.h"
+#include "base/text/gzip.h"
 #include "base/thread_checker.h"
 #include "base/time.h"
 #include "daemon/shared/monitor/cluster_monitor.h"

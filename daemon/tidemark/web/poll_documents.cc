@@ -6,7 +6,7 @@
 
 #include "cleanup/what_if.h"
 #include "daemon/tidemark/web/endpoints.h"
-#include "report/text/json.h"
+#include "report/json.h"
 
 namespace tidemark::daemon::web {
 namespace {

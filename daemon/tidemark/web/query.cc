@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <array>
 
-#include "base/formats/text/escape.h"
 #include "base/text.h"
+#include "base/text/escape.h"
 #include "base/tokens.h"
 #include "base/url.h"
 #include "model/names.h"

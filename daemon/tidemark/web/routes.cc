@@ -10,8 +10,8 @@
 #include <string>
 #include <utility>
 
-#include "base/formats/json/json_writer.h"
-#include "base/formats/text/gzip.h"
+#include "base/json/json_writer.h"
+#include "base/text/gzip.h"
 #include "base/url.h"
 #include "daemon/tidemark/web/audience.h"
 #include "daemon/tidemark/web/endpoints.h"

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/formats/json/json_writer.h"
+#include "base/json/json_writer.h"
 #include "daemon/shared/monitor/cluster_monitor.h"
 #include "daemon/tidemark/web/endpoints.h"
 #include "daemon/tidemark/web/query.h"

@@ -7,8 +7,8 @@
 #include <span>
 
 #include "advice/usage/disk_space.h"
-#include "detector/causes/backlog_causes.h"
 #include "detector/cursor/recent_use.h"
+#include "detector/storage/backlog_causes.h"
 #include "detector/storage/topic_storage.h"
 #include "detector/thresholds.h"
 

@@ -9,7 +9,7 @@
 
 #include "advice/usage/backlogs.h"
 #include "base/lookup.h"
-#include "detector/causes/outside_topics.h"
+#include "detector/storage/outside_topics.h"
 
 namespace tidemark::advice {
 namespace {

@@ -11,7 +11,7 @@
 #include <fstream>
 #include <system_error>
 
-#include "base/formats/json/shape.h"
+#include "base/json/shape.h"
 #include "base/private_file.h"
 #include "cleanup/keep_store.h"
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/formats/json/json_writer.h"
+#include "base/json/json_writer.h"
 #include "base/result.h"
 #include "cleanup/plan.h"
 

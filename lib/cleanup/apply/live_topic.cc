@@ -7,12 +7,12 @@
 #include <thread>
 #include <utility>
 
-#include "base/formats/prometheus/metrics_reader.h"
 #include "base/rounded.h"
+#include "base/text/metrics_reader.h"
 #include "model/names.h"
 #include "model/snapshot.h"
-#include "poller/inventory/scalable/merge_segments.h"
 #include "poller/inventory/topics/assemble.h"
+#include "poller/inventory/topics/merge_segments.h"
 #include "pulsar/cluster_responses.h"
 #include "pulsar/paths.h"
 

@@ -6,7 +6,7 @@
 
 #include "detector/bookie/disks.h"
 #include "detector/bookie/garbage.h"
-#include "http/async/spawn.h"
+#include "http/spawn.h"
 #include "poller/inventory/bookies.h"
 #include "pulsar/bookie/admin_api.h"
 

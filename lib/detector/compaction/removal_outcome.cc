@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/formats/text/escape.h"
+#include "base/text/escape.h"
 #include "base/units.h"
 #include "detector/bookie/disks.h"
 #include "detector/bookie/settings.h"

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/formats/json/json_writer.h"
+#include "base/json/json_writer.h"
 #include "model/snapshot.h"
 
 namespace tidemark::detector {

@@ -4,7 +4,7 @@
 
 #include "history/record/reported_topic.h"
 #include "history/state/packed_history.h"
-#include "model/results/packed/topic_row.h"
+#include "model/results/topic_row.h"
 
 namespace tidemark::history {
 

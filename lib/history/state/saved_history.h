@@ -10,7 +10,7 @@
 #include "history/clock.h"
 #include "history/series/time_series_store.h"
 #include "history/state/packed_history.h"
-#include "model/results/packed/topic_row.h"
+#include "model/results/topic_row.h"
 
 namespace tidemark::history {
 

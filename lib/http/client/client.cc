@@ -14,10 +14,10 @@
 #include <sstream>
 #include <utility>
 
-#include "base/formats/text/escape.h"
 #include "base/log.h"
 #include "base/syntax.h"
 #include "base/text.h"
+#include "base/text/escape.h"
 #include "base/units.h"
 #include "http/client/connection.h"
 #include "http/client/connection_pool.h"

@@ -7,10 +7,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/formats/text/base64.h"
 #include "base/reloadable.h"
 #include "base/small_file.h"
 #include "base/text.h"
+#include "base/text/base64.h"
 #include "http/client/oauth2.h"
 
 namespace tidemark::http {

@@ -5,8 +5,8 @@
 #include <memory>
 #include <utility>
 
-#include "base/formats/text/base64.h"
 #include "base/replace.h"
+#include "base/text/base64.h"
 
 namespace tidemark::http {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "base/formats/json/sax_reader.h"
-#include "base/formats/text/base64.h"
+#include "base/json/sax_reader.h"
 #include "base/text.h"
+#include "base/text/base64.h"
 
 namespace tidemark::http {
 

@@ -6,7 +6,7 @@
 #include <boost/asio/this_coro.hpp>
 #include <utility>
 
-#include "base/formats/json/sax_reader.h"
+#include "base/json/sax_reader.h"
 #include "base/log.h"
 #include "base/lookup.h"
 #include "base/small_file.h"

@@ -11,7 +11,7 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "base/url.h"
-#include "http/async/spawn.h"
+#include "http/spawn.h"
 
 namespace tidemark::http {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-#include "base/formats/text/gzip.h"
+#include "base/text/gzip.h"
 #include "http/beast_quirk.h"
 #include "http/http_date.h"
 

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <utility>
 
-#include "base/formats/text/base64.h"
 #include "base/syntax.h"
+#include "base/text/base64.h"
 
 namespace tidemark::http {
 namespace {

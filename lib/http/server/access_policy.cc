@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "http/async/spawn.h"
 #include "http/server/server_tls.h"
+#include "http/spawn.h"
 
 namespace tidemark::http {
 namespace {

@@ -8,8 +8,8 @@
 #include <algorithm>
 #include <memory>
 
-#include "base/formats/text/base64.h"
 #include "base/syntax.h"
+#include "base/text/base64.h"
 
 namespace tidemark::http {
 namespace {

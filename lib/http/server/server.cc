@@ -26,11 +26,11 @@
 #include "base/lookup.h"
 #include "base/tokens.h"
 #include "base/url.h"
-#include "http/async/spawn.h"
 #include "http/beast_quirk.h"
 #include "http/http_date.h"
 #include "http/server/access_policy.h"
 #include "http/server/server_tls.h"
+#include "http/spawn.h"
 #include "http/stream.h"
 
 namespace tidemark::http {

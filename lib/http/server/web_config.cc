@@ -9,10 +9,10 @@
 #include <filesystem>
 #include <utility>
 
-#include "base/formats/text/yaml_merge_key.h"
 #include "base/lookup.h"
 #include "base/small_file.h"
 #include "base/text.h"
+#include "base/text/yaml_merge_key.h"
 #include "base/units.h"
 #include "http/server/password_checker.h"
 

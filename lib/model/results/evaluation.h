@@ -19,9 +19,9 @@
 #include "model/finding.h"
 #include "model/results/forecast.h"
 #include "model/results/measured_disks.h"
-#include "model/results/packed/topic_rows.h"
 #include "model/results/subscription.h"
 #include "model/results/topic.h"
+#include "model/results/topic_rows.h"
 #include "model/results/totals.h"
 
 namespace tidemark::results {

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "base/formats/json/sax_reader.h"
+#include "base/json/sax_reader.h"
 #include "base/syntax.h"
 #include "base/url.h"
 

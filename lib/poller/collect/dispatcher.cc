@@ -8,7 +8,7 @@
 #include <random>
 #include <utility>
 
-#include "http/async/spawn.h"
+#include "http/spawn.h"
 
 namespace tidemark::collect {
 namespace {

@@ -6,8 +6,8 @@
 #include <optional>
 #include <utility>
 
-#include "base/formats/text/escape.h"
 #include "base/lookup.h"
+#include "base/text/escape.h"
 #include "poller/collect/denial.h"
 #include "pulsar/paths.h"
 

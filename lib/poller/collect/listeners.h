@@ -10,8 +10,8 @@
 
 #include "base/result.h"
 #include "base/url.h"
-#include "http/async/spawn.h"
 #include "http/client/client.h"
+#include "http/spawn.h"
 #include "poller/collect/limits.h"
 
 namespace tidemark::collect {

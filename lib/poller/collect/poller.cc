@@ -11,10 +11,10 @@
 #include <ranges>
 #include <utility>
 
-#include "base/formats/text/escape.h"
 #include "base/lookup.h"
+#include "base/text/escape.h"
 #include "base/units.h"
-#include "http/async/spawn.h"
+#include "http/spawn.h"
 #include "pulsar/broker_stats_reader.h"
 #include "pulsar/cluster_responses.h"
 #include "pulsar/internal_stats.h"

@@ -13,7 +13,7 @@
 
 #include "base/result.h"
 #include "base/thread_checker.h"
-#include "http/async/spawn.h"
+#include "http/spawn.h"
 #include "model/snapshot.h"
 #include "poller/collect/dispatcher.h"
 #include "poller/collect/fetch.h"

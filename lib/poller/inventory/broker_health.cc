@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/formats/text/escape.h"
 #include "base/log.h"
+#include "base/text/escape.h"
 
 namespace tidemark::inventory {
 namespace {

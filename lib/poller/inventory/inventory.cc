@@ -4,9 +4,9 @@
 #include <cassert>
 #include <functional>
 
-#include "base/formats/text/escape.h"
 #include "base/log.h"
-#include "poller/inventory/ledgers/ledger_audit.h"
+#include "base/text/escape.h"
+#include "poller/inventory/ledger_audit.h"
 #include "poller/inventory/snapshot_builder.h"
 #include "pulsar/broker_stats_reader.h"
 #include "pulsar/cluster_responses.h"

@@ -8,7 +8,7 @@
 #include <span>
 #include <utility>
 
-#include "base/formats/text/escape.h"
+#include "base/text/escape.h"
 #include "base/units.h"
 #include "poller/prometheus_reader/trend_queries.h"
 

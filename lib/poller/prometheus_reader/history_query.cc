@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/formats/text/escape.h"
 #include "base/rounded.h"
+#include "base/text/escape.h"
 #include "poller/prometheus_reader/promql.h"
 
 namespace tidemark::prometheus_reader {

@@ -9,10 +9,10 @@
 #include <chrono>
 #include <utility>
 
-#include "base/formats/text/escape.h"
 #include "base/replace.h"
 #include "base/small_file.h"
 #include "base/text.h"
+#include "base/text/escape.h"
 #include "poller/prometheus_reader/history_query.h"
 
 namespace tidemark::prometheus_reader {

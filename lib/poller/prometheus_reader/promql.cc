@@ -8,7 +8,7 @@
 #include <ranges>
 #include <utility>
 
-#include "base/formats/json/sax_reader.h"
+#include "base/json/sax_reader.h"
 #include "base/lookup.h"
 #include "base/replace.h"
 #include "base/rounded.h"

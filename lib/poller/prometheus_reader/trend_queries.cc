@@ -9,9 +9,9 @@
 #include <string_view>
 #include <utility>
 
-#include "base/formats/text/escape.h"
 #include "base/lookup.h"
 #include "base/rounded.h"
+#include "base/text/escape.h"
 #include "base/units.h"
 #include "base/url.h"
 

@@ -4,8 +4,8 @@
 #include <chrono>
 #include <utility>
 
-#include "base/formats/json/sax_reader.h"
-#include "base/formats/json/shape.h"
+#include "base/json/sax_reader.h"
+#include "base/json/shape.h"
 #include "base/text.h"
 #include "pulsar/bookie/response_shapes.h"
 

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "base/formats/json/shape.h"
+#include "base/json/shape.h"
 #include "pulsar/bookie/response_shapes.h"
 
 namespace tidemark::bookie {

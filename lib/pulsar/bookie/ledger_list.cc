@@ -7,10 +7,10 @@
 #include <string_view>
 #include <utility>
 
-#include "base/formats/json/member_splitter.h"
-#include "base/formats/json/shape.h"
-#include "base/formats/text/base64.h"
+#include "base/json/member_splitter.h"
+#include "base/json/shape.h"
 #include "base/text.h"
+#include "base/text/base64.h"
 #include "base/url.h"
 #include "model/names.h"
 #include "pulsar/bookie/response_shapes.h"

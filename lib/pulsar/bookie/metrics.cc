@@ -13,8 +13,8 @@
 #include <string>
 #include <vector>
 
-#include "base/formats/prometheus/metrics_reader.h"
 #include "base/rounded.h"
+#include "base/text/metrics_reader.h"
 
 namespace tidemark::bookie {
 namespace {

@@ -2,7 +2,7 @@
 // The shapes with which the bookies' JSON responses are decoded. A recording keeps the members that they name. Each
 // function is defined beside its decoder, and is thread-safe.
 
-#include "base/formats/json/shape.h"
+#include "base/json/shape.h"
 
 namespace tidemark::bookie::shapes {
 

@@ -1,8 +1,8 @@
 #pragma once
 // Imports the functions that escape, pad and shorten names into the report namespace.
 
-#include "base/formats/text/display_text.h"
-#include "base/formats/text/escape.h"
+#include "base/text/display_text.h"
+#include "base/text/escape.h"
 #include "model/names.h"
 
 namespace tidemark::report {

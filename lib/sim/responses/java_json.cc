@@ -7,8 +7,8 @@
 #include <array>
 #include <cmath>
 
-#include "base/formats/text/utf8.h"
 #include "base/lookup.h"
+#include "base/text/utf8.h"
 
 namespace tidemark::sim {
 

@@ -4,8 +4,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/formats/json/json_writer.h"
-#include "base/formats/json/member_splitter.h"
+#include "base/json/json_writer.h"
+#include "base/json/member_splitter.h"
 #include "model/names.h"
 
 namespace tidemark::cases {

@@ -9,9 +9,9 @@
 
 #include "base/log.h"
 #include "daemon/tidemark/server/service.h"
-#include "http/async/spawn.h"
 #include "http/client/client.h"
 #include "http/server/server.h"
+#include "http/spawn.h"
 #include "polling.h"
 #include "support/faulty_server.h"
 #include "support/virtual_clock.h"

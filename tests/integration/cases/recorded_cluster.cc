@@ -8,7 +8,7 @@
 
 #include "derived_broker_stats.h"
 #include "model/names.h"
-#include "poller/recording/recording.h"
+#include "poller/recording.h"
 #include "pulsar/broker_stats_reader.h"
 #include "pulsar/internal_info.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "poller/recording/recording.h"
+#include "poller/recording.h"
 #include "pulsar/broker_stats_reader.h"
 #include "pulsar/paths.h"
 

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "detector/forecast/publish_history.h"
-#include "poller/recording/recording.h"
+#include "poller/recording.h"
 #include "sim/random.h"
 #include "simulation/compact/twin_pipelines.h"
 #include "support/rare_scenarios.h"

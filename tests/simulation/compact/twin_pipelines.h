@@ -18,7 +18,7 @@
 #include "detector/evaluate.h"
 #include "exporter/cluster_metrics.h"
 #include "poller/inventory/inventory.h"
-#include "report/text/json.h"
+#include "report/json.h"
 #include "report/text/tables.h"
 #include "simulation/age_check.h"
 #include "support/catch.h"

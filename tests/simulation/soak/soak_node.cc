@@ -26,7 +26,7 @@
 #include "daemon/shared/cli/options.h"
 #include "daemon/tidemark/server/service.h"
 #include "exporter/process_stats.h"
-#include "report/text/json.h"
+#include "report/json.h"
 #include "sim/http_front.h"
 #include "simulation/commands.h"
 #include "support/rare_scenarios.h"

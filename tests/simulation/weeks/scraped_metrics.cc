@@ -10,7 +10,7 @@
 #include <stdexcept>
 #include <vector>
 
-#include "base/formats/prometheus/metrics_reader.h"
+#include "base/text/metrics_reader.h"
 
 namespace tidemark::weeks {
 namespace {

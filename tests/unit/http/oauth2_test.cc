@@ -1,6 +1,6 @@
 #include "http/client/oauth2.h"
 
-#include "base/formats/text/base64.h"
+#include "base/text/base64.h"
 #include "http/server/server.h"
 #include "support/catch.h"
 #include "unit/http/io_run.h"

@@ -2,7 +2,7 @@
 
 #include "http/client/resolver.h"
 
-#include "http/async/spawn.h"
+#include "http/spawn.h"
 #include "support/catch.h"
 #include "unit/http/io_run.h"
 

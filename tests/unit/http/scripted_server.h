@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/url.h"
-#include "http/async/spawn.h"
+#include "http/spawn.h"
 #include "unit/http/io_run.h"
 
 namespace tidemark::test {

@@ -11,8 +11,8 @@
 #include <thread>
 
 #include "base/log.h"
-#include "http/async/spawn.h"
 #include "http/client/client.h"
+#include "http/spawn.h"
 #include "support/catch.h"
 #include "unit/http/io_run.h"
 #include "unit/http/samples.h"

@@ -10,8 +10,8 @@
 #include <boost/asio/write.hpp>
 #include <cstdlib>
 
-#include "http/async/spawn.h"
 #include "http/client/client.h"
+#include "http/spawn.h"
 #include "support/catch.h"
 #include "unit/http/io_run.h"
 #include "unit/http/samples.h"

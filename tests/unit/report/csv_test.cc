@@ -1,4 +1,4 @@
-#include "report/text/csv.h"
+#include "report/csv.h"
 
 #include <sstream>
 

@@ -1,4 +1,4 @@
-#include "report/text/json.h"
+#include "report/json.h"
 
 #include <rapidjson/document.h>
 

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "exporter/cluster_metrics.h"
-#include "report/text/csv.h"
-#include "report/text/json.h"
+#include "report/csv.h"
+#include "report/json.h"
 #include "unit/report/samples.h"
 
 using namespace tidemark;

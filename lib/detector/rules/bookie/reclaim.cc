@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-#include "base/formats/text/display_text.h"
+#include "base/text/display_text.h"
 #include "base/units.h"
 #include "detector/bookie/garbage.h"
 #include "detector/rules/rule.h"

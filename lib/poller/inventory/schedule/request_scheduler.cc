@@ -8,8 +8,8 @@
 #include <tuple>
 #include <utility>
 
-#include "base/formats/text/escape.h"
 #include "base/log.h"
+#include "base/text/escape.h"
 #include "model/names.h"
 #include "model/policies.h"
 #include "model/version.h"

@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "history/record/topic_source.h"
-#include "poller/inventory/scalable/scalable_topics.h"
 #include "poller/inventory/topics/assemble.h"
+#include "poller/inventory/topics/scalable_topics.h"
 
 namespace tidemark::inventory {
 

@@ -1,4 +1,4 @@
-#include "base/formats/text/base64.h"
+#include "base/text/base64.h"
 
 #include "support/catch.h"
 

@@ -1,4 +1,4 @@
-#include "base/formats/text/escape.h"
+#include "base/text/escape.h"
 
 #include <set>
 

@@ -1,4 +1,4 @@
-#include "base/formats/text/gzip.h"
+#include "base/text/gzip.h"
 
 #include "support/catch.h"
 #include "support/gunzip.h"

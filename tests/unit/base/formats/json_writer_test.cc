@@ -1,4 +1,4 @@
-#include "base/formats/json/json_writer.h"
+#include "base/json/json_writer.h"
 
 #include <rapidjson/document.h>
 

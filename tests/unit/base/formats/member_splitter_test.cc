@@ -1,5 +1,5 @@
 // Tests MemberSplitter without error recovery. resync_test.cc covers recovery.
-#include "base/formats/json/member_splitter.h"
+#include "base/json/member_splitter.h"
 
 #include <random>
 

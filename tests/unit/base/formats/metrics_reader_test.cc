@@ -1,4 +1,4 @@
-#include "base/formats/prometheus/metrics_reader.h"
+#include "base/text/metrics_reader.h"
 
 #include <cmath>
 #include <string>

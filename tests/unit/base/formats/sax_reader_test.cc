@@ -1,4 +1,4 @@
-#include "base/formats/json/sax_reader.h"
+#include "base/json/sax_reader.h"
 
 #include "support/catch.h"
 

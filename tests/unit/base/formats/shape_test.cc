@@ -1,4 +1,4 @@
-#include "base/formats/json/shape.h"
+#include "base/json/shape.h"
 
 #include "support/catch.h"
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/formats/json/member_splitter.h"
+#include "base/json/member_splitter.h"
 
 namespace tidemark::formats::testing {
 

@@ -1,6 +1,6 @@
-#include "base/formats/text/utf8.h"
+#include "base/text/utf8.h"
 
-#include "base/formats/text/escape.h"
+#include "base/text/escape.h"
 #include "support/catch.h"
 
 namespace utf8_test {

@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "model/results/packed/topic_row.h"
+#include "model/results/topic_row.h"
 #include "unit/model/results/verdicts.h"
 
 namespace builder_test {

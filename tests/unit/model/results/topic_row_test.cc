@@ -1,4 +1,4 @@
-#include "model/results/packed/topic_row.h"
+#include "model/results/topic_row.h"
 
 #include <algorithm>
 #include <memory>

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "http/async/spawn.h"
+#include "http/spawn.h"
 #include "poller/collect/dispatcher.h"
 #include "support/catch.h"
 

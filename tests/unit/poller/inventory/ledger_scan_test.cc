@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <map>
 
-#include "base/formats/text/base64.h"
+#include "base/text/base64.h"
 #include "poller/inventory/inventory.h"
 #include "support/catch.h"
 #include "support/inventory.h"

@@ -3,7 +3,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "base/formats/text/base64.h"
+#include "base/text/base64.h"
 #include "support/catch.h"
 
 namespace ledger_list_test {

@@ -4,7 +4,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "base/formats/prometheus/metrics_reader.h"
+#include "base/text/metrics_reader.h"
 #include "support/catch.h"
 
 namespace metrics_test {
