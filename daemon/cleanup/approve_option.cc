@@ -15,11 +15,11 @@
 #include "base/text/display_text.h"
 #include "base/text/escape.h"
 #include "base/units.h"
-#include "cleanup/plan_groups.h"
 #include "detector/naming/generated.h"
 #include "model/finding.h"
 #include "model/name_glob.h"
 #include "model/names.h"
+#include "plan/plan_groups.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -34,14 +34,14 @@ class ApprovePattern {
 
   const std::string& text() const { return text_; }
   bool is_group_name() const { return is_group_name_; }
-  bool is_exact_name_of(const cleanup::PlannedRemoval& member) const { return exact_name_ == member.subscription; }
+  bool is_exact_name_of(const plan::PlannedRemoval& member) const { return exact_name_ == member.subscription; }
 
   // True if the pattern matches the subscription as a value of `plan --subscription`.
-  bool matches_as_glob(const cleanup::PlannedRemoval& member) const {
+  bool matches_as_glob(const plan::PlannedRemoval& member) const {
     return model::glob_matches(text_, member.subscription, member.group);
   }
 
-  bool selects(const cleanup::PlannedRemoval& member) const {
+  bool selects(const plan::PlannedRemoval& member) const {
     if (text_ == "*" || is_exact_name_of(member)) return true;
     if (is_group_name_) return member.group == text_;
     return (model::has_placeholder(text_) || !model::has_chosen_name(member.group)) && matches_as_glob(member);
@@ -55,13 +55,13 @@ class ApprovePattern {
 
 // Returns why `pattern` must not approve `member` although it selects it, or an empty string if it may.
 std::string_view approval_objection(const ApprovePattern& pattern, std::size_t match_count, bool matches_abandoned,
-                                    const cleanup::PlannedRemoval& member) {
+                                    const plan::PlannedRemoval& member) {
   if (member.kept) return "where the plan says `keep: true`";
   const bool is_exact_name = pattern.is_exact_name_of(member);
   if (is_exact_name && match_count == 1) return {};
   if (member.has_delayed_messages) return "where it has delayed messages";
   if (member.may_be_in_use && !is_exact_name) return "where it may be in use; pass the exact name";
-  const bool is_suspect = evidence_strength_of(member) == cleanup::EvidenceStrength::kSuspect;
+  const bool is_suspect = evidence_strength_of(member) == plan::EvidenceStrength::kSuspect;
   if (is_suspect && matches_abandoned && pattern.text() != "*")
     return "where it is only suspect; approve it at the prompt, or select only suspects with --topic";
   return {};
@@ -69,16 +69,16 @@ std::string_view approval_objection(const ApprovePattern& pattern, std::size_t m
 
 // Approves what `pattern` selects. Returns an unescaped line if it selects nothing, and one for each reason why it does
 // not approve a match.
-std::vector<std::string> approve_selected(const ApprovePattern& pattern, cleanup::Plan& plan) {
-  std::vector<cleanup::PlannedRemoval*> matches;
-  for (cleanup::PlannedGroup& group : plan.groups) {
-    for (cleanup::PlannedRemoval& member : group.members) {
+std::vector<std::string> approve_selected(const ApprovePattern& pattern, plan::Plan& plan) {
+  std::vector<plan::PlannedRemoval*> matches;
+  for (plan::PlannedGroup& group : plan.groups) {
+    for (plan::PlannedRemoval& member : group.members) {
       if (pattern.selects(member)) matches.push_back(&member);
     }
   }
   if (matches.empty()) return {fmt::format("--approve '{}' approves no subscription of this plan.", pattern.text())};
   // The user may mean a client's temporary topics, or the queue that a person has named.
-  const auto differ_in_group = [&](const cleanup::PlannedRemoval* a, const cleanup::PlannedRemoval* b) {
+  const auto differ_in_group = [&](const plan::PlannedRemoval* a, const plan::PlannedRemoval* b) {
     return pattern.is_exact_name_of(*a) && model::topics_of_group(a->group) != model::topics_of_group(b->group);
   };
   if (std::ranges::adjacent_find(matches, differ_in_group) != matches.end()) {
@@ -88,12 +88,12 @@ std::vector<std::string> approve_selected(const ApprovePattern& pattern, cleanup
                     "as {}, or select the topics with --topic.",
                     pattern.text(), formats::quote_for_shell(of_topics->group))};
   }
-  const bool matches_abandoned = std::ranges::any_of(matches, [](const cleanup::PlannedRemoval* member) {
-    return evidence_strength_of(*member) == cleanup::EvidenceStrength::kInactive;
+  const bool matches_abandoned = std::ranges::any_of(matches, [](const plan::PlannedRemoval* member) {
+    return evidence_strength_of(*member) == plan::EvidenceStrength::kInactive;
   });
   std::map<std::pair<std::string_view, std::string_view>, std::set<std::string_view>>
       refused;  // by namespace and reason
-  for (cleanup::PlannedRemoval* member : matches) {
+  for (plan::PlannedRemoval* member : matches) {
     const std::string_view objection = approval_objection(pattern, matches.size(), matches_abandoned, *member);
     if (objection.empty()) {
       member->approved = true;
@@ -112,11 +112,11 @@ std::vector<std::string> approve_selected(const ApprovePattern& pattern, cleanup
 
 // Describes the unapproved subscriptions whose names fit `pattern` although it does not select them, with the options
 // that do. Returns an empty string if there is none.
-std::string left_out_line(const ApprovePattern& pattern, const cleanup::Removals& removals) {
+std::string left_out_line(const ApprovePattern& pattern, const plan::Removals& removals) {
   constexpr std::size_t kMaxOptions = 10;
   std::size_t count = 0;
   std::set<std::string> options;
-  for (const cleanup::PlannedRemoval* member : removals) {
+  for (const plan::PlannedRemoval* member : removals) {
     if (member->approved || member->kept || pattern.selects(*member) || !pattern.matches_as_glob(*member)) continue;
     ++count;
     const bool is_generated = model::has_generated_names(member->group);
@@ -133,11 +133,11 @@ std::string left_out_line(const ApprovePattern& pattern, const cleanup::Removals
 
 }  // namespace
 
-std::string approve_matching(const std::vector<std::string>& patterns, cleanup::Plan& plan) {
+std::string approve_matching(const std::vector<std::string>& patterns, plan::Plan& plan) {
   if (patterns.empty()) return {};
-  cleanup::Removals approved_in_plan;
-  for (cleanup::PlannedGroup& group : plan.groups) {
-    for (cleanup::PlannedRemoval& member : group.members) {
+  plan::Removals approved_in_plan;
+  for (plan::PlannedGroup& group : plan.groups) {
+    for (plan::PlannedRemoval& member : group.members) {
       if (std::exchange(member.approved, false)) approved_in_plan.push_back(&member);
     }
   }
@@ -147,9 +147,9 @@ std::string approve_matching(const std::vector<std::string>& patterns, cleanup::
   };
   for (const std::string& pattern : patterns)
     std::ranges::for_each(approve_selected(ApprovePattern(pattern), plan), add_line);
-  const cleanup::Removals removals = plan.removals();
+  const plan::Removals removals = plan.removals();
   for (const std::string& pattern : patterns) add_line(left_out_line(ApprovePattern(pattern), removals));
-  std::erase_if(approved_in_plan, [](const cleanup::PlannedRemoval* member) { return member->approved; });
+  std::erase_if(approved_in_plan, [](const plan::PlannedRemoval* member) { return member->approved; });
   if (!approved_in_plan.empty()) {
     add_line(fmt::format("Only the matches of --approve are removed. This run ignores the plan's approval of {}.",
                          counted(approved_in_plan.size(), "other subscription")));

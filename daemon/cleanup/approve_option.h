@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "cleanup/plan.h"
+#include "plan/plan.h"
 
 namespace tidemark::daemon {
 
@@ -18,6 +18,6 @@ namespace tidemark::daemon {
 // - A subscription that may be in use is approved only by its exact name.
 // - A subscription that has delayed messages is approved only by its exact name, and only if the plan lists that name
 //   once.
-std::string approve_matching(const std::vector<std::string>& patterns, cleanup::Plan& plan);
+std::string approve_matching(const std::vector<std::string>& patterns, plan::Plan& plan);
 
 }  // namespace tidemark::daemon

@@ -9,12 +9,12 @@
 #include "cleanup/bookies/bookie_compactor.h"
 #include "cleanup/bookies/bookie_set.h"
 #include "cleanup/guard.h"
-#include "cleanup/plan.h"
 #include "daemon/cleanup/bookie_text.h"
 #include "daemon/cleanup/console.h"
 #include "daemon/shared/monitor/from_settings.h"
 #include "detector/compaction/removal_outcome.h"
 #include "detector/storage/freed_storage.h"
+#include "plan/plan.h"
 
 namespace tidemark::daemon {
 
@@ -35,7 +35,7 @@ detector::RemovalOutcome BookieSteps::predict_removal(const detector::FreedStora
   return bookies_.predict_removal({.listed_bookies = run_.plan->listed_bookies}, freed);
 }
 
-Result<std::string> BookieSteps::describe(const cleanup::RemovalTotals& removal) {
+Result<std::string> BookieSteps::describe(const plan::RemovalTotals& removal) {
   // With --apply, compact() gives this reason.
   const bool explains_no_compaction = run_.arguments->compact && !should_compact() && !run_.arguments->apply;
   std::string text(explains_no_compaction ? why_nothing_is_compacted() : "");
@@ -70,7 +70,7 @@ std::string BookieSteps::describe_removal() {
   return text;
 }
 
-Result<std::string> BookieSteps::check(const cleanup::RemovalTotals& removal) {
+Result<std::string> BookieSteps::check(const plan::RemovalTotals& removal) {
   Result<std::string> text = describe(removal);
   if (!text || !is_removal_refused_) return text;
   print_escaped(*text);
@@ -85,7 +85,7 @@ bool BookieSteps::would_refuse_compaction() const {
   });
 }
 
-cleanup::BookieCautions BookieSteps::cautions(const cleanup::RemovalTotals& removal) const {
+cleanup::BookieCautions BookieSteps::cautions(const plan::RemovalTotals& removal) const {
   cleanup::BookieCautions found;
   if (removal.subscriptions > 0) found.merge(bookies_.removal_cautions());
   if (should_compact()) found.merge(bookies_.compaction_cautions());

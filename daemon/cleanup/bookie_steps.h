@@ -8,12 +8,12 @@
 #include "cleanup/apply/cluster_reader.h"
 #include "cleanup/bookies/bookie_set.h"
 #include "cleanup/guard.h"
-#include "cleanup/plan.h"
 #include "daemon/cleanup/cleanup_settings.h"
 #include "daemon/shared/cli/admin_session.h"
 #include "daemon/shared/parser/cleanup_arguments.h"
 #include "detector/compaction/removal_outcome.h"
 #include "detector/storage/freed_storage.h"
+#include "plan/plan.h"
 
 namespace tidemark::daemon {
 
@@ -34,7 +34,7 @@ class BookieSteps {
   struct Run {
     const CleanupArguments* arguments;
     const CleanupSettings* settings;
-    const cleanup::Plan* plan;
+    const plan::Plan* plan;
     const cleanup::ClusterReader* cluster;
     const AdminSession* session;
   };
@@ -47,15 +47,15 @@ class BookieSteps {
   detector::RemovalOutcome predict_removal(const detector::FreedStorage& freed) const;
 
   // Reads the bookies again, and returns escaped lines that say how `removal` and --compact affect them.
-  Result<std::string> describe(const cleanup::RemovalTotals& removal);
+  Result<std::string> describe(const plan::RemovalTotals& removal);
   // Like describe(), but prints the lines and fails if the removal is refused.
-  Result<std::string> check(const cleanup::RemovalTotals& removal);
+  Result<std::string> check(const plan::RemovalTotals& removal);
 
   // These four are as of the last describe().
   const cleanup::GuardResults& removal_guards() const { return removal_guards_; }
   bool is_removal_refused() const { return is_removal_refused_; }
   bool would_refuse_compaction() const;
-  cleanup::BookieCautions cautions(const cleanup::RemovalTotals& removal) const;
+  cleanup::BookieCautions cautions(const plan::RemovalTotals& removal) const;
 
   // Carries out --compact, and prints the result.
   BookieOutcome compact();

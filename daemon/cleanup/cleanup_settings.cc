@@ -15,7 +15,7 @@ namespace {
 
 // Unless --config is given, makes `arguments` use the configuration file that the plan was created with. Returns that
 // file's settings for the plan's cluster, or empty settings if the file is not used or lists no clusters.
-Result<config::Cluster> use_recorded_config(const cleanup::PlanSource& source, ConfigArguments& arguments) {
+Result<config::Cluster> use_recorded_config(const plan::PlanSource& source, ConfigArguments& arguments) {
   if (!arguments.config.empty() || source.config.empty()) return config::Cluster{};
   config::ValidationErrors reported_later;
   auto file = config::load_file(source.config, reported_later);
@@ -53,7 +53,7 @@ std::string plan_command_for(const ConfigArguments& arguments) {
 
 }  // namespace
 
-Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, const cleanup::PlanSource& source) {
+Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, const plan::PlanSource& source) {
   auto arguments = given;
   const auto recorded = use_recorded_config(source, arguments);
   if (!recorded) return recorded.error();

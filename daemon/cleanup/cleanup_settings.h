@@ -4,9 +4,9 @@
 #include <vector>
 
 #include "base/result.h"
-#include "cleanup/plan.h"
 #include "daemon/shared/cli/cluster_settings.h"
 #include "daemon/shared/cli/options.h"
+#include "plan/plan.h"
 
 namespace tidemark::daemon {
 
@@ -15,7 +15,7 @@ struct CleanupSettings : ClusterSettings {
   // Combines the settings recorded in the plan (`source`) with the command line (`given`), which takes precedence.
   // Returns kConfig if the plan's configuration file is missing, or if credentials from that file would be sent to a
   // server that the file does not name.
-  static Result<CleanupSettings> load(const ConfigArguments& given, const cleanup::PlanSource& source);
+  static Result<CleanupSettings> load(const ConfigArguments& given, const plan::PlanSource& source);
 
   // Returns the shell command that compacts this cluster's bookies without a plan. An empty `audit_log` is omitted.
   std::string compact_command(const std::string& audit_log) const;
@@ -26,7 +26,7 @@ struct CleanupSettings : ClusterSettings {
   // Returns the shell command that writes a new plan with the same selection to `file`, without the option --daemon.
   std::string plan_command(const std::string& file) const;
 
-  cleanup::PlanSource plan_source;
+  plan::PlanSource plan_source;
 };
 
 }  // namespace tidemark::daemon

@@ -37,18 +37,18 @@ std::optional<Error> missing_daemon(const Sources& sources) {
 }
 
 // Returns the namespaces in which the run can remove a subscription.
-std::vector<std::string> namespaces_at_stake(const cleanup::Plan& plan, const cleanup::Rules& rules,
+std::vector<std::string> namespaces_at_stake(const plan::Plan& plan, const cleanup::Rules& rules,
                                              bool may_approve_more) {
-  cleanup::Removals removals = plan.removals();
-  std::erase_if(removals, [&](const cleanup::PlannedRemoval* one) { return !one->approved && !may_approve_more; });
-  std::vector<std::string> namespaces = cleanup::namespaces_of(removals);
+  plan::Removals removals = plan.removals();
+  std::erase_if(removals, [&](const plan::PlannedRemoval* one) { return !one->approved && !may_approve_more; });
+  std::vector<std::string> namespaces = plan::namespaces_of(removals);
   std::erase_if(namespaces, [&](const std::string& ns) { return !rules.namespaces.contains(ns); });
   return namespaces;
 }
 
 }  // namespace
 
-Result<bool> get_consent(const CleanupArguments& arguments, const CleanupSettings& settings, const cleanup::Plan& plan,
+Result<bool> get_consent(const CleanupArguments& arguments, const CleanupSettings& settings, const plan::Plan& plan,
                          RuleWatcher& rules) {
   const Result<const cleanup::Rules*> current = rules.current();
   if (!current) return current.error();

@@ -3,17 +3,17 @@
 // therefore needs the user's consent.
 
 #include "base/result.h"
-#include "cleanup/plan.h"
 #include "daemon/cleanup/cleanup_settings.h"
 #include "daemon/cleanup/rule_watcher.h"
 #include "daemon/shared/parser/cleanup_arguments.h"
+#include "plan/plan.h"
 
 namespace tidemark::daemon {
 
 // Succeeds if the daemons cover every namespace in which this run can remove a subscription, or if the user consents.
 // Asks on a terminal, unless --yes is given. Otherwise prints the ways forward to standard error, and returns false. A
 // dry run only prints what would be needed.
-Result<bool> get_consent(const CleanupArguments& arguments, const CleanupSettings& settings, const cleanup::Plan& plan,
+Result<bool> get_consent(const CleanupArguments& arguments, const CleanupSettings& settings, const plan::Plan& plan,
                          RuleWatcher& rules);
 
 }  // namespace tidemark::daemon

@@ -10,12 +10,12 @@
 #include "advice/keep_commands.h"
 #include "base/text/utf8.h"
 #include "base/units.h"
-#include "cleanup/plan_keeps.h"
-#include "cleanup/safeguards.h"
 #include "daemon/cleanup/console.h"
 #include "model/keeps.h"
 #include "model/name_glob.h"
 #include "model/names.h"
+#include "plan/plan_keeps.h"
+#include "plan/safeguards.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -37,22 +37,21 @@ using TopicAndName = std::pair<std::string, std::string>;
 
 // Keeps the members that one --keep names. Also returns such subscriptions that the plan skips, because a later plan
 // may list them.
-std::set<TopicAndName> keep_matching(const std::string& pattern, const model::Selection& selection,
-                                     cleanup::Plan& plan) {
+std::set<TopicAndName> keep_matching(const std::string& pattern, const model::Selection& selection, plan::Plan& plan) {
   const auto matches = [&](const std::string& name, const std::string& group) {
     return name == pattern || model::glob_matches(pattern, name, group);
   };
   std::set<TopicAndName> found;
-  for (cleanup::PlannedGroup& group : plan.groups) {
-    for (cleanup::PlannedRemoval& member : group.members) {
+  for (plan::PlannedGroup& group : plan.groups) {
+    for (plan::PlannedRemoval& member : group.members) {
       if (!matches(member.subscription, member.group)) continue;
       member.kept = member.declined = true;
       member.approved = false;
       found.emplace(member.topic, member.subscription);
     }
   }
-  for (const cleanup::SkippedSubscription& one : plan.skipped) {
-    if (!matches(one.subscription, one.group) || !cleanup::are_names_safe_in_url(one.topic, one.subscription)) continue;
+  for (const plan::SkippedSubscription& one : plan.skipped) {
+    if (!matches(one.subscription, one.group) || !plan::are_names_safe_in_url(one.topic, one.subscription)) continue;
     if (selection.contains({one.topic, one.subscription, one.group}))
       found.emplace(model::without_partition(one.topic), one.subscription);
   }
@@ -80,10 +79,10 @@ void print_keep_results(const std::vector<cleanup::KeepResult>& results) {
 }  // namespace
 
 Result<GivenKeeps> take_given_keeps(const CleanupArguments& arguments, const model::Selection& selection,
-                                    cleanup::Plan& plan) {
+                                    plan::Plan& plan) {
   GivenKeeps given;
   if (const Result<void> valid = check_keep_reason(arguments.reason); !valid) return valid.error();
-  const std::vector<cleanup::PlanKeep> in_plan = cleanup::keeps_in(plan);
+  const std::vector<plan::PlanKeep> in_plan = plan::keeps_in(plan);
   std::set<TopicAndName> named;
   for (const std::string& pattern : arguments.keep) {
     std::set<TopicAndName> found = keep_matching(pattern, selection, plan);
@@ -97,7 +96,7 @@ Result<GivenKeeps> take_given_keeps(const CleanupArguments& arguments, const mod
   for (const auto& [topic, name] : named) given.requests.push_back({topic, name, arguments.reason});
   // A keep in the plan never ends, so --keep must not replace it with one that does.
   const bool has_end = model::KeepTerms::parse(arguments.reason).until_ms.has_value();
-  for (const cleanup::PlanKeep& keep : in_plan) {
+  for (const plan::PlanKeep& keep : in_plan) {
     if (keep.is_for_other_cluster) {
       given.for_other_cluster.push_back(keep);
     } else if (has_end || !named.contains({keep.topic, keep.subscription})) {
@@ -119,7 +118,7 @@ Result<void> KeepSteps::store(const GivenKeeps& keeps) {
       Errc::kConfig,
       "its line under `kept` is for another cluster. Keep the subscription there with the command "
       "that `tidemark explain` prints, and delete that line."};
-  for (const cleanup::PlanKeep& keep : keeps.for_other_cluster)
+  for (const plan::PlanKeep& keep : keeps.for_other_cluster)
     results.push_back({.request = {keep.topic, keep.subscription, ""}, .ns = "", .key = "", .error = other_cluster});
   print_keep_results(results);
   if (std::ranges::any_of(results, [](const auto& result) { return result.error.has_value(); })) has_failed_ = true;
@@ -130,9 +129,9 @@ Result<void> KeepSteps::store(const GivenKeeps& keeps) {
   return {};
 }
 
-Result<void> KeepSteps::store_from_prompt(const cleanup::Removals& members) {
+Result<void> KeepSteps::store_from_prompt(const plan::Removals& members) {
   GivenKeeps keeps;
-  for (const cleanup::PlannedRemoval* member : members)
+  for (const plan::PlannedRemoval* member : members)
     keeps.requests.push_back({member->topic, member->subscription, default_keep_reason("at the cleanup's prompt")});
   return store(keeps);
 }

@@ -8,10 +8,10 @@
 #include "base/result.h"
 #include "cleanup/apply/audit_log.h"
 #include "cleanup/keep_store.h"
-#include "cleanup/plan.h"
 #include "daemon/shared/cli/admin_session.h"
 #include "daemon/shared/parser/cleanup_arguments.h"
 #include "model/selection.h"
+#include "plan/plan.h"
 
 namespace tidemark::daemon {
 
@@ -20,13 +20,13 @@ struct GivenKeeps {
   bool empty() const { return requests.empty() && for_other_cluster.empty(); }
 
   std::vector<cleanup::KeepRequest> requests;
-  std::vector<cleanup::PlanKeep> for_other_cluster;
+  std::vector<plan::PlanKeep> for_other_cluster;
 };
 
 // Returns the keeps of the plan file and of --keep, and marks the members that --keep names as kept. `selection` limits
 // --keep. Returns kConfig if a name matches nothing, or if --reason has a date that is unreadable or has passed.
 Result<GivenKeeps> take_given_keeps(const CleanupArguments& arguments, const model::Selection& selection,
-                                    cleanup::Plan& plan);
+                                    plan::Plan& plan);
 
 // Stores keeps, writes them to the audit log, and prints the results. Not thread-safe.
 class KeepSteps {
@@ -38,7 +38,7 @@ class KeepSteps {
 
   // These fail only if the audit log cannot be written. has_failed() tells whether the keeps were stored.
   Result<void> store(const GivenKeeps& keeps);
-  Result<void> store_from_prompt(const cleanup::Removals& members);
+  Result<void> store_from_prompt(const plan::Removals& members);
 
   // True if a keep of this run may not be in Pulsar.
   bool has_failed() const { return has_failed_; }

@@ -21,7 +21,6 @@
 #include "base/units.h"
 #include "cleanup/apply/executor.h"
 #include "cleanup/bookies/bookie_set.h"
-#include "cleanup/narrow_plan.h"
 #include "daemon/cleanup/approve_option.h"
 #include "daemon/cleanup/bookie_steps.h"
 #include "daemon/cleanup/cleanup_settings.h"
@@ -37,6 +36,7 @@
 #include "daemon/shared/cli/progress_line.h"
 #include "daemon/shared/monitor/from_settings.h"
 #include "daemon/shared/parser/command_line.h"
+#include "plan/narrow_plan.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -205,7 +205,7 @@ class Cleanup {
   // True in a dry run of a plan that has no approval or refusal yet.
   bool previews_whole_plan() const {
     if (arguments_.apply || !arguments_.approve.empty()) return false;
-    return std::ranges::none_of(plan_.removals(), &cleanup::PlannedRemoval::approved);
+    return std::ranges::none_of(plan_.removals(), &plan::PlannedRemoval::approved);
   }
 
   int apply(Duration wait) {
@@ -284,8 +284,8 @@ class Cleanup {
     if (questions == PromptMode::kEachGroup && has_plan()) {
       if (const auto checked = bookies_->check({plan_.removals().size(), {}}); !checked) return checked.error();
     }
-    cleanup::RemovalTotals shown;
-    const auto check_for_confirmation = [&](const cleanup::RemovalTotals& removal) {
+    plan::RemovalTotals shown;
+    const auto check_for_confirmation = [&](const plan::RemovalTotals& removal) {
       shown = removal;
       return bookies_->check(removal);
     };
@@ -307,9 +307,9 @@ class Cleanup {
 
   // Replaces the review under --yes: prints how the cleanup affects the bookies. Fails if the removal is refused.
   Result<void> check_without_asking() {
-    cleanup::RemovalTotals removal;
+    plan::RemovalTotals removal;
     removal.subscriptions =
-        static_cast<std::size_t>(std::ranges::count_if(plan_.removals(), &cleanup::PlannedRemoval::approved));
+        static_cast<std::size_t>(std::ranges::count_if(plan_.removals(), &plan::PlannedRemoval::approved));
     // Predicting the freed bytes doubles the requests, so skip it unless a bookie's safety check needs the number.
     if (bookies_->bookies().depends_on_freed_bytes()) {
       cleanup::ExecuteOptions options = options_;
@@ -371,7 +371,7 @@ class Cleanup {
 
   // Checks or removes the plan's subscriptions, records `outcomes_`, and prints them.
   cleanup::ExecuteSummary execute_removals() {
-    cleanup::Removals removals = plan_.removals();
+    plan::Removals removals = plan_.removals();
     const std::size_t total = removals.size();
     const std::size_t declined = std::erase_if(removals, [](const auto* removal) { return removal->declined; });
     cleanup::ExecuteSummary summary = execute_with_progress(removals);
@@ -383,14 +383,14 @@ class Cleanup {
     return summary;
   }
 
-  cleanup::ExecuteSummary execute_with_progress(const cleanup::Removals& removals) {
+  cleanup::ExecuteSummary execute_with_progress(const plan::Removals& removals) {
     const auto is_checked = [&](const auto* removal) { return removal->approved || !arguments_.apply; };
     print_line("");
     SubscriptionProgress progress(arguments_.apply ? "Removing subscriptions" : "Checking subscriptions",
                                   static_cast<std::size_t>(std::ranges::count_if(removals, is_checked)));
     const bool is_preview = previews_whole_plan();
     auto options = options_;
-    options.report = [&](const cleanup::PlannedRemoval& removal, const Outcome& outcome) {
+    options.report = [&](const plan::PlannedRemoval& removal, const Outcome& outcome) {
       if (removal.approved || is_preview) outcomes_.emplace(&removal, outcome);
       const bool needs_attention = outcome.kind == Outcome::kSkipped || outcome.kind == Outcome::kFailed;
       const bool was_shown = removal.confirmed_skip_reason.has_value();
@@ -415,7 +415,7 @@ class Cleanup {
   const CleanupArguments& arguments_;
   const CleanupSettings& settings_;
   PlanFile& file_;
-  cleanup::Plan& plan_;
+  plan::Plan& plan_;
   AdminSession& session_;
   cleanup::ClusterReader cluster_;
   RuleWatcher& rules_;
@@ -432,9 +432,9 @@ class Cleanup {
 };
 
 // True if the run has --keep, and nothing that is approved or to be compacted. The plan's age then does not matter.
-bool asks_only_for_keeps(const CleanupArguments& arguments, const cleanup::Plan& plan) {
+bool asks_only_for_keeps(const CleanupArguments& arguments, const plan::Plan& plan) {
   return !arguments.keep.empty() && !arguments.compact &&
-         std::ranges::none_of(plan.removals(), &cleanup::PlannedRemoval::approved);
+         std::ranges::none_of(plan.removals(), &plan::PlannedRemoval::approved);
 }
 
 // Runs tidemark-cleanup and returns its exit code. An error means that nothing was removed or compacted.
@@ -453,7 +453,7 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
   if (!file) return file.error();
   const Result<model::Selection> selection = parse_selection_for_removal(arguments.selection);
   if (!selection) return selection.error();
-  if (const Result<void> narrowed = cleanup::narrow_plan(file->plan, *selection); !narrowed) return narrowed.error();
+  if (const Result<void> narrowed = plan::narrow_plan(file->plan, *selection); !narrowed) return narrowed.error();
   const std::string matches = approve_matching(arguments.approve, file->plan);
   const Result<GivenKeeps> keeps = take_given_keeps(arguments, *selection, file->plan);
   if (!keeps) return keeps.error();

@@ -16,8 +16,8 @@
 namespace tidemark::daemon {
 namespace {
 
-using cleanup::PlannedCursor;
-using cleanup::PlannedRemoval;
+using plan::PlannedCursor;
+using plan::PlannedRemoval;
 
 // Sums the field `value` over the subscription's partitions. Returns nullopt if any partition's value is unknown, or if
 // the sum overflows, which an edited plan can cause.
@@ -45,7 +45,7 @@ std::vector<std::string> state_and_backlog_cells(const PlannedRemoval& member, T
 
 }  // namespace
 
-std::vector<std::size_t> member_indexes_by_backlog(const cleanup::PlannedGroup& group) {
+std::vector<std::size_t> member_indexes_by_backlog(const plan::PlannedGroup& group) {
   std::vector<std::size_t> order(group.members.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
   // A subscription whose backlog size is unknown comes first, because it may be the largest.
@@ -55,7 +55,7 @@ std::vector<std::size_t> member_indexes_by_backlog(const cleanup::PlannedGroup& 
   return order;
 }
 
-std::string member_table(const cleanup::PlannedGroup& group, TimeMs now, std::size_t max_rows, std::size_t width) {
+std::string member_table(const plan::PlannedGroup& group, TimeMs now, std::size_t max_rows, std::size_t width) {
   const bool has_own_names =
       std::ranges::any_of(group.members, [&](const auto& member) { return member.subscription != group.name; });
   report::TableHeader header{

@@ -6,8 +6,8 @@
 #include <system_error>
 
 #include "base/units.h"
-#include "cleanup/plan_formats.h"
 #include "daemon/shared/cli/plan_bytes.h"
+#include "plan/plan_formats.h"
 
 namespace tidemark::daemon {
 
@@ -15,7 +15,7 @@ Result<PlanFile> PlanFile::load(const std::string& path) {
   const FileStamp stamp = stamp_of(path);
   auto bytes = read_plan_bytes(path);
   if (!bytes) return bytes.error();
-  auto plan = cleanup::parse_plan(*bytes, path);
+  auto plan = plan::parse_plan(*bytes, path);
   if (!plan) return plan.error();
   PlanFile file;
   file.plan = std::move(*plan);
@@ -31,7 +31,7 @@ Result<void> PlanFile::check_unchanged() const {
   return Error{Errc::kConfig, path_ + " was edited while the cleanup was running. Run the command again."};
 }
 
-Result<void> check_plan_age(const cleanup::Plan& plan, const std::string& path, Duration max_age) {
+Result<void> check_plan_age(const plan::Plan& plan, const std::string& path, Duration max_age) {
   const Duration age{SystemClock{}.now() - plan.created_ms};
   if (age > max_age) {
     return Error{Errc::kConfig,

@@ -3,8 +3,8 @@
 #include <string>
 
 #include "base/result.h"
-#include "cleanup/plan.h"
 #include "daemon/shared/sources/file_stamp.h"
+#include "plan/plan.h"
 
 namespace tidemark::daemon {
 
@@ -18,7 +18,7 @@ class PlanFile {
   // keep.
   Result<void> check_unchanged() const;
 
-  cleanup::Plan plan;
+  plan::Plan plan;
 
  private:
   std::string path_;      // empty unless the plan comes from a regular file
@@ -27,6 +27,6 @@ class PlanFile {
 };
 
 // Returns kConfig, naming `path`, if the plan is older than `max_age` or dated over an hour in the future.
-Result<void> check_plan_age(const cleanup::Plan& plan, const std::string& path, Duration max_age);
+Result<void> check_plan_age(const plan::Plan& plan, const std::string& path, Duration max_age);
 
 }  // namespace tidemark::daemon

@@ -15,26 +15,26 @@ namespace tidemark::daemon {
 namespace {
 
 // Returns the namespaces with a subscription that a person wants to stay. The expiration preview would not know of it.
-std::set<std::string_view> namespaces_with_keeps(const cleanup::Plan& plan) {
+std::set<std::string_view> namespaces_with_keeps(const plan::Plan& plan) {
   std::set<std::string_view> namespaces;
-  for (const cleanup::PlannedRemoval* member : plan.all_members()) {
+  for (const plan::PlannedRemoval* member : plan.all_members()) {
     if (member->kept || member->declined) namespaces.insert(model::namespace_of(member->topic));
   }
-  for (const cleanup::PlanKeep& keep : plan.unlisted_keeps) namespaces.insert(model::namespace_of(keep.topic));
+  for (const plan::PlanKeep& keep : plan.unlisted_keeps) namespaces.insert(model::namespace_of(keep.topic));
   return namespaces;
 }
 
 }  // namespace
 
-std::string prevention_advice(const cleanup::Plan& plan, const Outcomes& outcomes, const CleanupSettings& settings) {
+std::string prevention_advice(const plan::Plan& plan, const Outcomes& outcomes, const CleanupSettings& settings) {
   constexpr std::size_t kMaxNamespaces = 3;
-  const auto is_removed = [&](const cleanup::PlannedRemoval& member) {
+  const auto is_removed = [&](const plan::PlannedRemoval& member) {
     return outcomes.contains(&member) && outcomes.at(&member).kind == cleanup::Outcome::kRemoved;
   };
   std::map<std::string_view, std::string_view> largest_by_advice;
   std::vector<std::string> leaking_namespaces;
   std::set<std::string_view> excluded = namespaces_with_keeps(plan);
-  for (const cleanup::PlannedGroup& group : plan.groups) {
+  for (const plan::PlannedGroup& group : plan.groups) {
     if (std::ranges::none_of(group.members, is_removed)) continue;
     largest_by_advice.try_emplace(group.prevention, group.name);
     if (group.suggests_expiration && excluded.insert(group.ns).second) leaking_namespaces.push_back(group.ns);

@@ -17,14 +17,14 @@ class Preview {
  public:
   // What a dry run predicts for the approved removals.
   struct Effects {
-    std::map<const cleanup::PlannedRemoval*, cleanup::Outcome> outcomes;
-    cleanup::RemovalTotals removed;
+    std::map<const plan::PlannedRemoval*, cleanup::Outcome> outcomes;
+    plan::RemovalTotals removed;
     std::vector<std::string> connected;  // the name of each subscription on these topics that has a consumer
   };
 
   // `plan` and `cluster` must outlive this object. `options` must be for a dry run, without write access to the
   // cluster.
-  Preview(const cleanup::Plan& plan, cleanup::ClusterReader& cluster, cleanup::ExecuteOptions options)
+  Preview(const plan::Plan& plan, cleanup::ClusterReader& cluster, cleanup::ExecuteOptions options)
       : plan_(plan), cluster_(cluster), options_(std::move(options)), namesakes_(plan) {}
 
   // Predicts the effects of the approved removals on `topics`, or on all topics if `topics` is empty. Fails if the
@@ -32,11 +32,11 @@ class Preview {
   Result<Effects> predict_approved_removals(const std::set<std::string_view>& topics = {});
 
  private:
-  const cleanup::Plan& plan_;
+  const plan::Plan& plan_;
   cleanup::ClusterReader& cluster_;
   cleanup::ExecuteOptions options_;
   cleanup::Namesakes namesakes_;
-  std::map<cleanup::Removals, Effects> cached_effects_;  // cached results, by the approved removals of one topic
+  std::map<plan::Removals, Effects> cached_effects_;  // cached results, by the approved removals of one topic
 };
 
 }  // namespace tidemark::daemon

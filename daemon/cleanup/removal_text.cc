@@ -16,12 +16,12 @@
 #include "base/units.h"
 #include "cleanup/apply/executor.h"
 #include "cleanup/apply/storage_meter.h"
-#include "cleanup/group_text.h"
-#include "cleanup/plan.h"
-#include "cleanup/risks.h"
 #include "detector/compaction/removal_outcome.h"
 #include "detector/storage/freed_storage.h"
 #include "model/names.h"
+#include "plan/group_text.h"
+#include "plan/plan.h"
+#include "plan/risks.h"
 #include "report/text/table_layout.h"
 
 namespace tidemark::daemon {
@@ -40,35 +40,35 @@ std::string_view removal_verb(RemovalStage stage, bool is_partly_checked) {
 }
 
 // Says what happened to a group of which no member is removed.
-std::string_view worst_event(const cleanup::Removals& members, const Outcomes& outcomes) {
+std::string_view worst_event(const plan::Removals& members, const Outcomes& outcomes) {
   for (const cleanup::Outcome::Kind kind : {cleanup::Outcome::kFailed, cleanup::Outcome::kSkipped}) {
-    for (const cleanup::PlannedRemoval* member : members) {
+    for (const plan::PlannedRemoval* member : members) {
       if (outcomes.at(member).kind == kind) return outcomes.at(member).event();
     }
   }
   return "already gone";
 }
 
-report::TableRow approved_group_row(const cleanup::PlannedGroup& group, const cleanup::Removals& approved,
+report::TableRow approved_group_row(const plan::PlannedGroup& group, const plan::Removals& approved,
                                     const Outcomes& outcomes, RemovalStage stage) {
-  cleanup::Removals removed;
+  plan::Removals removed;
   detector::FreedStorage frees;
   bool is_partly_checked = false;
-  for (const cleanup::PlannedRemoval* member : approved) {
+  for (const plan::PlannedRemoval* member : approved) {
     const cleanup::Outcome& outcome = outcomes.at(member);
     if (!counts_as_removed(outcome, stage)) continue;
     removed.push_back(member);
     frees += outcome.kind == cleanup::Outcome::kFailed ? detector::kUnknownSize : outcome.frees;
     is_partly_checked = is_partly_checked || outcome.is_partly_checked;
   }
-  const cleanup::Removals& shown = removed.empty() ? approved : removed;
+  const plan::Removals& shown = removed.empty() ? approved : removed;
   std::set<std::string_view> topics;
-  for (const cleanup::PlannedRemoval* member : shown) topics.insert(member->topic);
+  for (const plan::PlannedRemoval* member : shown) topics.insert(member->topic);
   const std::string& name = shown.size() == 1 ? shown.front()->subscription : group.name;
   report::TableRow row;
   row.head = removed.empty() ? worst_event(approved, outcomes) : removal_verb(stage, is_partly_checked);
-  row.names = {cleanup::members_cell(name, shown.size(), group.members.size()), cleanup::topics_cell(topics)};
-  row.values = {removed.empty() ? "-" : cleanup::reclaimable_cell(frees)};
+  row.names = {plan::members_cell(name, shown.size(), group.members.size()), plan::topics_cell(topics)};
+  row.values = {removed.empty() ? "-" : plan::reclaimable_cell(frees)};
   return row;
 }
 
@@ -79,13 +79,13 @@ bool counts_as_removed(const cleanup::Outcome& outcome, RemovalStage stage) {
   return outcome.kind == cleanup::Outcome::kRemoved;
 }
 
-std::string approved_groups_table(const cleanup::Plan& plan, const Outcomes& outcomes, RemovalStage stage,
+std::string approved_groups_table(const plan::Plan& plan, const Outcomes& outcomes, RemovalStage stage,
                                   std::size_t width) {
-  const bool shows_owner = !std::ranges::all_of(plan.groups, &std::string::empty, &cleanup::PlannedGroup::owner);
+  const bool shows_owner = !std::ranges::all_of(plan.groups, &std::string::empty, &plan::PlannedGroup::owner);
   std::vector<report::TableRow> rows;
-  for (const cleanup::PlannedGroup& group : plan.groups) {
-    cleanup::Removals approved;
-    for (const cleanup::PlannedRemoval& member : group.members) {
+  for (const plan::PlannedGroup& group : plan.groups) {
+    plan::Removals approved;
+    for (const plan::PlannedRemoval& member : group.members) {
       if (member.approved && outcomes.contains(&member)) approved.push_back(&member);
     }
     if (approved.empty()) continue;
@@ -98,7 +98,7 @@ std::string approved_groups_table(const cleanup::Plan& plan, const Outcomes& out
   return report::render_table(header, std::move(rows), width, /*color=*/false);
 }
 
-std::string outcome_line(const cleanup::PlannedRemoval& removal, const cleanup::Outcome& outcome, RemovalStage stage) {
+std::string outcome_line(const plan::PlannedRemoval& removal, const cleanup::Outcome& outcome, RemovalStage stage) {
   const bool is_removed = outcome.kind == cleanup::Outcome::kRemoved;
   std::string text =
       fmt::format("{} {} [{}]", is_removed ? removal_verb(stage, outcome.is_partly_checked) : outcome.event(),
@@ -117,7 +117,7 @@ std::string outcome_totals(const cleanup::ExecuteSummary& summary, std::size_t t
                      summary.failed);
 }
 
-std::vector<std::string> dry_run_notes(const cleanup::Plan& plan, const Outcomes& outcomes,
+std::vector<std::string> dry_run_notes(const plan::Plan& plan, const Outcomes& outcomes,
                                        const cleanup::ExecuteSummary& summary) {
   std::size_t approved = 0;
   std::size_t uninspected = 0;
@@ -129,10 +129,8 @@ std::vector<std::string> dry_run_notes(const cleanup::Plan& plan, const Outcomes
     if (outcome.has_unseen_caution) ++with_new_risk;
     if (outcome.kind == cleanup::Outcome::kUnapproved) awaits_first_approval = true;
   }
-  const auto kept =
-      static_cast<std::size_t>(std::ranges::count_if(plan.removals(), &cleanup::PlannedRemoval::declined));
-  std::vector<std::string> lines{
-      cleanup::approval_text({approved, summary.storage.predicted()}, summary.waiting, kept)};
+  const auto kept = static_cast<std::size_t>(std::ranges::count_if(plan.removals(), &plan::PlannedRemoval::declined));
+  std::vector<std::string> lines{plan::approval_text({approved, summary.storage.predicted()}, summary.waiting, kept)};
   if (awaits_first_approval) {
     lines.emplace_back(
         "To approve a group, set `approved: true` in the plan, pass --approve GLOB, or use --apply on a terminal.");
@@ -164,7 +162,7 @@ std::vector<std::string> prediction_lines(const Outcomes& outcomes, const detect
     loses_messages = loses_messages || removal->shows_backlog();
   }
   std::vector<std::string> lines;
-  if (loses_messages) lines.emplace_back(cleanup::kSamplingCaution);
+  if (loses_messages) lines.emplace_back(plan::kSamplingCaution);
   if (has_removal && disks.obstacle != detector::Obstacle::kUsageUnknown)
     lines.push_back(outcome_sentence("The approved removals", disks));
   return lines;

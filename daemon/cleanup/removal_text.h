@@ -12,12 +12,12 @@
 
 #include "cleanup/apply/executor.h"
 #include "cleanup/apply/storage_meter.h"
-#include "cleanup/plan.h"
 #include "detector/compaction/removal_outcome.h"
+#include "plan/plan.h"
 
 namespace tidemark::daemon {
 
-using Outcomes = std::map<const cleanup::PlannedRemoval*, cleanup::Outcome>;
+using Outcomes = std::map<const plan::PlannedRemoval*, cleanup::Outcome>;
 
 // Whether outcomes are predictions or results.
 enum class RemovalStage : std::uint8_t { kDryRun, kConfirmation, kApplied };
@@ -28,11 +28,11 @@ bool counts_as_removed(const cleanup::Outcome& outcome, RemovalStage stage);
 
 // Returns an escaped table with one row for each group that has an approved member in `outcomes`, or an empty string if
 // there is none. A `width` of 0 means unlimited.
-std::string approved_groups_table(const cleanup::Plan& plan, const Outcomes& outcomes, RemovalStage stage,
+std::string approved_groups_table(const plan::Plan& plan, const Outcomes& outcomes, RemovalStage stage,
                                   std::size_t width);
 
 // Describes one subscription, as in "skipped persistent://acme/shop/orders [export]: 1 consumer is connected".
-std::string outcome_line(const cleanup::PlannedRemoval& removal, const cleanup::Outcome& outcome, RemovalStage stage);
+std::string outcome_line(const plan::PlannedRemoval& removal, const cleanup::Outcome& outcome, RemovalStage stage);
 
 // Counts the outcomes, as in "3 of 4 removed, 1 skipped, 0 already gone, 0 failed". The `declined` subscriptions were
 // not checked.
@@ -41,7 +41,7 @@ std::string outcome_totals(const cleanup::ExecuteSummary& summary, std::size_t t
 
 // Says what is approved, and how a real run could differ from the dry run. `outcomes` has unapproved subscriptions only
 // if the plan has no approval or refusal yet.
-std::vector<std::string> dry_run_notes(const cleanup::Plan& plan, const Outcomes& outcomes,
+std::vector<std::string> dry_run_notes(const plan::Plan& plan, const Outcomes& outcomes,
                                        const cleanup::ExecuteSummary& summary);
 
 // Returns what the checks of the removals can miss, if one has a backlog, and their effect on the disks, if a bookie

@@ -14,20 +14,20 @@
 #include "base/text.h"
 #include "base/text/escape.h"
 #include "base/units.h"
-#include "cleanup/plan_groups.h"
-#include "cleanup/risks.h"
 #include "daemon/cleanup/member_table.h"
 #include "daemon/shared/cli/output.h"
 #include "daemon/shared/cli/progress_line.h"
+#include "plan/plan_groups.h"
+#include "plan/risks.h"
 #include "report/text/table_layout.h"
 
 namespace tidemark::daemon {
 namespace {
 
-using cleanup::Answer;
 using cleanup::Outcome;
-using cleanup::PlannedGroup;
-using cleanup::PlannedRemoval;
+using plan::Answer;
+using plan::PlannedGroup;
+using plan::PlannedRemoval;
 
 void print_dialog_text(const std::string& text, std::size_t indent = 0) {
   std::cerr << report::wrap(formats::escape_unprintable(text), terminal_options().width, indent);
@@ -96,7 +96,7 @@ bool print_remaining_members(const PlannedGroup& group, const Outcomes& outcomes
 
 // Counts the group's subscriptions that have a consumer. Returns an empty string if there is none.
 std::string connected_members_text(const PlannedGroup& group, const Preview::Effects& effects) {
-  const std::size_t connected = cleanup::count_connected_members(group, effects.connected);
+  const std::size_t connected = plan::count_connected_members(group, effects.connected);
   std::vector<std::string> parts;
   if (connected > 0)
     parts.push_back(counted(connected, "subscription") + " of this group on these topics (not removed)");
@@ -136,7 +136,7 @@ class Review {
     std::size_t index = 0;
     if (count > 0) {
       print_dialog_text("Nothing is removed until you confirm at the end.");
-      print_dialog_text(std::string(cleanup::kGeneralCaution));
+      print_dialog_text(std::string(plan::kGeneralCaution));
       index = next_unanswered(0);
     }
     while (true) {
@@ -205,13 +205,13 @@ class Review {
   // is the result if it is.
   void print_group_details(const PlannedGroup& group, const Preview::Effects& without,
                            const Preview::Effects& with) const {
-    print_labeled_field("Members:", cleanup::describe_group_members(group.members));
+    print_labeled_field("Members:", plan::describe_group_members(group.members));
     if (group.not_listed > 0) print_labeled_field("Not listed:", counted(group.not_listed, "other idle member"));
     print_labeled_field("Kept:", kept_members_text(group));
     const bool has_failed_check = print_remaining_members(group, with.outcomes);
     print_labeled_field("Connected:", has_failed_check ? "unknown" : connected_members_text(group, with));
-    print_labeled_field("Backlog age:", cleanup::describe_backlog_ages(group.members));
-    print_labeled_field("Inactive for:", cleanup::describe_inactivity(group.members, plan_.created_ms));
+    print_labeled_field("Backlog age:", plan::describe_backlog_ages(group.members));
+    print_labeled_field("Inactive for:", plan::describe_inactivity(group.members, plan_.created_ms));
     print_labeled_field("Owner:", group.owner.empty() && group.last_consumer.empty() ? "unknown" : group.owner);
     print_labeled_field("Consumer:", group.last_consumer);
     auto frees = with.removed.frees;
@@ -230,7 +230,7 @@ class Review {
     if (group.members.size() > max_rows)
       print_dialog_text(fmt::format(
           "Type 'list' to see {}.{}", counted(group.members.size() - max_rows, "more member"),
-          cleanup::may_have_lookalikes(group) ? " One of them may be a look-alike whose name a person chose." : ""));
+          plan::may_have_lookalikes(group) ? " One of them may be a look-alike whose name a person chose." : ""));
     if (group.members.size() > 1 && !std::exchange(has_explained_keep_, true))
       print_dialog_text(
           "To keep single members, type 'keep' and their numbers, such as 'keep 2'. That is stored in Pulsar.");
@@ -247,7 +247,7 @@ class Review {
     const auto with = effects_assuming_approval(group, true);
     if (!with) return with.error();
     print_group_details(group, *without, *with);
-    list_members(group, cleanup::may_have_lookalikes(group) ? kShownWithLookalikes : kShownMembers);
+    list_members(group, plan::may_have_lookalikes(group) ? kShownWithLookalikes : kShownMembers);
     return show_outcome_so_far();
   }
 
@@ -317,7 +317,7 @@ class Review {
         const Outcome& outcome = effects.outcomes.at(&member);
         member.is_confirmed_without_inspection = outcome.is_uninspected;
         // The confirmation is the last word on the effects, because they depend on the other answers.
-        std::erase_if(member.cautions, cleanup::is_joint_effect);
+        std::erase_if(member.cautions, plan::is_joint_effect);
         member.cautions.insert(outcome.cautions.begin(), outcome.cautions.end());
         if (outcome.is_temporary) confirmation_.has_temporary_skips = true;
         if (outcome.kind == Outcome::kSkipped) member.confirmed_skip_reason = outcome.detail;
@@ -377,7 +377,7 @@ class Review {
   }
 
   PlanFile& file_;
-  cleanup::Plan& plan_;
+  plan::Plan& plan_;
   Preview& preview_;
   const BookieCallbacks& bookies_;
   ShownRisks& risks_;

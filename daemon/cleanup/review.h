@@ -19,12 +19,12 @@ enum class PromptMode : std::uint8_t { kEachGroup, kOnlyConfirmation };
 struct BookieCallbacks {
   // Describes how the approved removals and a compaction affect the bookies, in lines ready to print. If it returns an
   // error, nothing is removed.
-  std::function<Result<std::string>(const cleanup::RemovalTotals& removal)> check;
+  std::function<Result<std::string>(const plan::RemovalTotals& removal)> check;
   std::function<detector::RemovalOutcome(const detector::FreedStorage& freed)> predict_removal;
 };
 
 // Stores the keeps of the answer `keep`. An error ends the review.
-using StoreKeeps = std::function<Result<void>(const cleanup::Removals& members)>;
+using StoreKeeps = std::function<Result<void>(const plan::Removals& members)>;
 
 // What remains after a confirmation.
 struct Confirmation {

@@ -1,2 +1,2 @@
 # Decides what an operator should do about a poll's results.
-tidemark_library(advice DEPS base detector model pulsar LIBS fmt::fmt)
+tidemark_library(advice DEPS base detector model plan pulsar LIBS fmt::fmt)

@@ -1,1 +1,2 @@
-tidemark_library(cleanup PCH asio DEPS base config detector history http model poller pulsar LIBS yaml-cpp::yaml-cpp)
+# Checks and changes a live cluster.
+tidemark_library(cleanup PCH asio DEPS base config detector history http model plan poller pulsar)

@@ -30,7 +30,7 @@ const Result<void> kDone;
 // partition suffix. For any other name, 412 means that the topic has no owner, as while its bundle is unloaded.
 bool has_no_policies(const Reply& reply, std::string_view topic) {
   if (reply.status != 412) return reply.status == 404 || reply.status == 405;
-  return is_three_part_namespace(model::namespace_of(topic)) || model::without_partition(topic) != topic;
+  return plan::is_three_part_namespace(model::namespace_of(topic)) || model::without_partition(topic) != topic;
 }
 
 // Requests a policy of `topic`, and waits briefly for a topic without an owner.
@@ -133,11 +133,11 @@ std::vector<Reply> AdminApi::get_all(const std::vector<std::string>& paths) {
 
 Reply AdminApi::wait_for(boost::asio::awaitable<Reply> work) { return wait_for<Reply>(std::move(work)); }
 
-boost::asio::awaitable<Result<MessageSample>> sample_messages(Get get, const model::TopicView* topic,
-                                                              model::Position from, std::string pulsar_version,
-                                                              model::ProtectionMarks* marks) {
+boost::asio::awaitable<Result<plan::MessageSample>> sample_messages(Get get, const model::TopicView* topic,
+                                                                    model::Position from, std::string pulsar_version,
+                                                                    model::ProtectionMarks* marks) {
   const bool omits_headers = omits_delay_and_encryption_headers(pulsar_version);
-  MessageSample sample;
+  plan::MessageSample sample;
   bool reads_by_number = false;
   for (const auto& position : sample_positions(topic->ledgers, from)) {
     const std::string by_position = entry_path(*topic, position);
@@ -194,14 +194,14 @@ boost::asio::awaitable<Result<void>> read_protecting_policies(Get get, std::stri
   }
   // A topic with an extra slash in its name cannot have policies. Skip the request, which fails only after 15 seconds
   // on Pulsar 3.0.
-  if (is_three_part_namespace(model::namespace_of(topic))) co_return kDone;
+  if (plan::is_three_part_namespace(model::namespace_of(topic))) co_return kDone;
   co_return co_await read_topic_policy(get, topic, pulsar::Endpoint::kTopicInactivity, policies);
 }
 
 namespace {
 
 boost::asio::awaitable<Result<void>> look_up_policies(std::string topic, model::Snapshot* snapshot,
-                                                      PlanOptions* options, Get get) {
+                                                      plan::PlanOptions* options, Get get) {
   const auto read =
       co_await read_protecting_policies(get, topic, &snapshot->protection_marks, &snapshot->topic_policies[topic]);
   options->lookups[topic] = read ? "" : read.error().text();
@@ -211,7 +211,8 @@ boost::asio::awaitable<Result<void>> look_up_policies(std::string topic, model::
 // If look_up_functions() or look_up_messages() fails, the subscription stays in the plan, because tidemark-cleanup
 // repeats both checks before the removal.
 boost::asio::awaitable<Result<void>> look_up_functions(std::vector<SubscriptionOnTopic> subscriptions,
-                                                       model::ProtectionMarks* marks, PlanOptions* options, Get get) {
+                                                       model::ProtectionMarks* marks, plan::PlanOptions* options,
+                                                       Get get) {
   FunctionRegistry functions(get);
   functions.on_unchecked_tenants([options] { options->has_unchecked_tenants = true; });
   for (const SubscriptionOnTopic& subscription : subscriptions) functions.add_tenant_of(subscription.topic);
@@ -225,26 +226,26 @@ boost::asio::awaitable<Result<void>> look_up_functions(std::vector<SubscriptionO
 
 boost::asio::awaitable<Result<void>> look_up_messages(std::string name, const results::Evaluation* evaluation,
                                                       model::Position from, model::Snapshot* snapshot,
-                                                      PlanOptions* options, Get get) {
+                                                      plan::PlanOptions* options, Get get) {
   const std::shared_ptr<const model::TopicView> topic = evaluation->find_view(name);
-  const Result<MessageSample> sample =
+  const Result<plan::MessageSample> sample =
       co_await sample_messages(get, topic.get(), from, snapshot->version, &snapshot->protection_marks);
   if (!sample) co_return sample.error().at("cannot check for dead letters and delayed messages");
-  MessageSample& stored = options->message_samples[topic->name];
+  plan::MessageSample& stored = options->message_samples[topic->name];
   stored = *sample;
-  add_counted_delayed_messages(*topic, stored);
+  plan::add_counted_delayed_messages(*topic, stored);
   co_return kDone;
 }
 
 }  // namespace
 
 std::vector<Lookup> plan_lookups(model::Snapshot& snapshot, const results::Evaluation& evaluation,
-                                 PlanOptions& options) {
+                                 plan::PlanOptions& options) {
   auto draft_options = options;
   // Build a draft plan to learn which topics need lookups. Turn off `require_metadata` for the draft, because it would
   // exclude the topics that have not been looked up yet.
   draft_options.require_metadata = false;
-  const auto draft = make_plan(snapshot, evaluation, draft_options);
+  const auto draft = plan::make_plan(snapshot, evaluation, draft_options);
   std::vector<Lookup> lookups;
   std::vector<SubscriptionOnTopic> subscriptions;
   std::set<std::string_view> namespaces;

@@ -17,8 +17,8 @@
 #include "base/lookup.h"
 #include "base/result.h"
 #include "base/time.h"
-#include "cleanup/plan.h"
 #include "model/names.h"
+#include "plan/plan.h"
 #include "pulsar/paths.h"
 
 namespace tidemark::cleanup {
@@ -126,9 +126,9 @@ boost::asio::awaitable<Result<void>> read_topic_policy(Get get, std::string topi
 // Reads a few messages after `from` to find dead letters and delayed messages, which statistics can miss. Adds a
 // dead-letter topic to `marks`. Loads the topic. Fails if one of those messages cannot be read for another reason than
 // its format.
-boost::asio::awaitable<Result<MessageSample>> sample_messages(Get get, const model::TopicView* topic,
-                                                              model::Position from, std::string pulsar_version,
-                                                              model::ProtectionMarks* marks);
+boost::asio::awaitable<Result<plan::MessageSample>> sample_messages(Get get, const model::TopicView* topic,
+                                                                    model::Position from, std::string pulsar_version,
+                                                                    model::ProtectionMarks* marks);
 
 // A sequence of requests about one topic or namespace, with the code that stores their results.
 struct Lookup {
@@ -142,6 +142,6 @@ struct Lookup {
 // Returns the additional lookups that make_plan() needs for the subscriptions that it would list. They store their
 // results in `snapshot` and `options`, and may run in any order. All three arguments must outlive them.
 std::vector<Lookup> plan_lookups(model::Snapshot& snapshot, const results::Evaluation& evaluation,
-                                 PlanOptions& options);
+                                 plan::PlanOptions& options);
 
 }  // namespace tidemark::cleanup

@@ -120,7 +120,7 @@ boost::asio::awaitable<Result<void>> FunctionRegistry::search_cluster() {
     const auto namespaces = co_await read_names(pulsar::namespaces_path(tenant), none);
     if (!namespaces) co_return namespaces.error();
     for (const std::string& ns : *namespaces) {
-      if (is_three_part_namespace(ns)) continue;  // The functions API has no path for a V1 namespace.
+      if (plan::is_three_part_namespace(ns)) continue;  // The functions API has no path for a V1 namespace.
       const Result<void> read = co_await read_namespace_once(ns);
       if (!read) co_return read;
     }

@@ -92,12 +92,13 @@ std::vector<KeepResult> store_keeps(AdminApi& api, const Put& put, const std::ve
   return results;
 }
 
-Result<std::vector<PlanKeep>> keeps_missing_in_pulsar(AdminApi& api, std::vector<PlanKeep> keeps, TimeMs now) {
+Result<std::vector<plan::PlanKeep>> keeps_missing_in_pulsar(AdminApi& api, std::vector<plan::PlanKeep> keeps,
+                                                            TimeMs now) {
   KeepPolicies policies(api);
-  for (const PlanKeep& keep : keeps) {
+  for (const plan::PlanKeep& keep : keeps) {
     if (const Result<model::KeepPlace> read = policies.read_place(keep.topic); !read) return read.error();
   }
-  std::erase_if(keeps, [&](const PlanKeep& keep) {
+  std::erase_if(keeps, [&](const plan::PlanKeep& keep) {
     const model::Keep* stored = model::find_keeps(policies.snapshot(), keep.topic, keep.subscription).longest();
     return !keep.is_for_other_cluster && stored != nullptr && !stored->terms.has_ended(now);
   });

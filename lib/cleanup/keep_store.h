@@ -8,7 +8,7 @@
 #include "base/result.h"
 #include "cleanup/admin_api.h"
 #include "cleanup/namespace_properties.h"
-#include "cleanup/plan.h"
+#include "plan/plan.h"
 
 namespace tidemark::cleanup {
 
@@ -31,6 +31,7 @@ struct KeepResult {
 std::vector<KeepResult> store_keeps(AdminApi& api, const Put& put, const std::vector<KeepRequest>& requests);
 
 // Returns the keeps of a plan that no keep in Pulsar covers at `now`. Sends only GET requests.
-Result<std::vector<PlanKeep>> keeps_missing_in_pulsar(AdminApi& api, std::vector<PlanKeep> keeps, TimeMs now);
+Result<std::vector<plan::PlanKeep>> keeps_missing_in_pulsar(AdminApi& api, std::vector<plan::PlanKeep> keeps,
+                                                            TimeMs now);
 
 }  // namespace tidemark::cleanup

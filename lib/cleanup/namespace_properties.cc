@@ -7,7 +7,7 @@
 
 #include "base/json/json_writer.h"
 #include "base/lookup.h"
-#include "cleanup/safeguards.h"
+#include "plan/safeguards.h"
 #include "pulsar/cluster_responses.h"
 #include "pulsar/paths.h"
 
@@ -33,7 +33,7 @@ bool may_succeed_later(const Reply& reply) { return equals_any(reply.status, {0,
 
 Result<std::optional<NamespacePolicies>> read_namespace_policies(AdminApi& api, const std::string& ns) {
   const Reply reply = api.get(pulsar::policies_path(ns));
-  if (reply.is_not_found_by_pulsar || (is_three_part_namespace(ns) && equals_any(reply.status, {404, 412})))
+  if (reply.is_not_found_by_pulsar || (plan::is_three_part_namespace(ns) && equals_any(reply.status, {404, 412})))
     return std::optional<NamespacePolicies>();
   if (!reply.ok()) return reply.error;
   Result<model::NamespaceView> view = pulsar::decode_policies(reply.body);

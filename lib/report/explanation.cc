@@ -17,13 +17,13 @@
 #include "advice/young_subscriptions.h"
 #include "base/time.h"
 #include "base/units.h"
-#include "cleanup/group_text.h"
 #include "detector/cursor/expiration.h"
 #include "detector/cursor/verdict.h"
 #include "detector/naming/connected_members.h"
 #include "detector/naming/naming.h"
 #include "detector/naming/silences.h"
 #include "model/consumer_identity.h"
+#include "plan/group_text.h"
 #include "report/keep_commands.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
@@ -292,7 +292,7 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
     details.push_back(
         fmt::format("Removing {} frees {}.", members, to_text(advice::freed_without(situation, removable))));
   }
-  if (group.overlap) details.push_back(cleanup::overlap_text(*group.overlap));
+  if (group.overlap) details.push_back(plan::overlap_text(*group.overlap));
   if (std::string expiry = first_expiry_sentence(situation, group); !expiry.empty())
     details.push_back(std::move(expiry));
   std::ranges::copy(expired_silence_sentences(evaluation, group), std::back_inserter(details));

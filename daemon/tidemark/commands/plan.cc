@@ -17,10 +17,7 @@
 #include "advice/young_subscriptions.h"
 #include "base/tokens.h"
 #include "base/units.h"
-#include "cleanup/expiration_advice.h"
 #include "cleanup/function_registry.h"
-#include "cleanup/plan_formats.h"
-#include "cleanup/what_if.h"
 #include "config/rule_list.h"
 #include "daemon/shared/cli/admin_session.h"
 #include "daemon/shared/cli/options.h"
@@ -34,6 +31,9 @@
 #include "daemon/tidemark/commands/recording_player.h"
 #include "daemon/tidemark/commands/unmatched_selectors.h"
 #include "daemon/tidemark/commands/what_if_text.h"
+#include "plan/expiration_advice.h"
+#include "plan/plan_formats.h"
+#include "plan/what_if.h"
 #include "report/text/display_text.h"
 
 namespace tidemark::daemon {
@@ -114,11 +114,11 @@ std::vector<std::string> selecting_words(const PlanArguments& command) {
   return words;
 }
 
-Result<cleanup::PlanOptions> plan_options(const PlanArguments& command) {
-  cleanup::PlanOptions options;
+Result<plan::PlanOptions> plan_options(const PlanArguments& command) {
+  plan::PlanOptions options;
   options.source.selected_by = selecting_words(command);
   for (const auto& name : command.include) {
-    if (const auto added = cleanup::add_waived_protections(trimmed(name), options.include); !added)
+    if (const auto added = plan::add_waived_protections(trimmed(name), options.include); !added)
       return added.error().at("--include");
   }
   auto selection = parse_selection_for_removal(command.selection);
@@ -133,7 +133,7 @@ Result<cleanup::PlanOptions> plan_options(const PlanArguments& command) {
 }
 
 // Records the daemons and the state folder whose history counts, so that the cleanup asks them too.
-void record_sources(const ScanSources& sources, cleanup::PlanSource& recorded) {
+void record_sources(const ScanSources& sources, plan::PlanSource& recorded) {
   for (const SourceName& folder : sources.names().state_folders) {
     if (folder.named_by == NamedBy::kUser) recorded.state = std::filesystem::absolute(folder.location);
   }
@@ -148,20 +148,20 @@ void record_sources(const ScanSources& sources, cleanup::PlanSource& recorded) {
 }
 
 // Says which part of the cluster the plan or the daemons leave out. The lines are not escaped.
-std::vector<std::string> scope_notes(const ScanSources& sources, const cleanup::Plan& plan,
+std::vector<std::string> scope_notes(const ScanSources& sources, const plan::Plan& plan,
                                      const results::Evaluation& evaluation) {
   std::vector<std::string> notes;
   if (sources.settings().cluster.shards > 1)
     notes.emplace_back("The plan covers only the namespaces of this shard. Name every shard with --daemon URL.");
   std::optional<std::string> uncovered = partial_coverage_note(sources, evaluation);
-  if (!uncovered) uncovered = sources.coverage_note(cleanup::namespaces_of(plan.removals()));
+  if (!uncovered) uncovered = sources.coverage_note(plan::namespaces_of(plan.removals()));
   if (uncovered) notes.push_back(std::move(*uncovered));
   return notes;
 }
 
 // Records the cluster's addresses and the sources in `options`. Then requests what a scan does not read but the plan's
 // safety checks need, such as Pulsar Functions, dead-letter topics and shadow topics.
-Result<void> add_source_and_run_lookups(const ScanSources& sources, PlanInput& input, cleanup::PlanOptions& options) {
+Result<void> add_source_and_run_lookups(const ScanSources& sources, PlanInput& input, plan::PlanOptions& options) {
   const ClusterSettings& given = sources.settings();
   const config::Settings& settings = given.all;
   const config::Cluster& cluster = given.cluster;
@@ -233,7 +233,7 @@ void print_next_step_after_empty_plan(const advice::Situation& situation, bool h
 }
 
 // Says which subscriptions a plan without names leaves out. `listed` has those of the selected owners.
-std::string default_plan_notes(const cleanup::Plan& plan, const results::Evaluation& listed, bool has_owners,
+std::string default_plan_notes(const plan::Plan& plan, const results::Evaluation& listed, bool has_owners,
                                const std::string& wait_note) {
   std::string text = wait_note.empty() ? "" : wait_note + "\n";
   if (!has_owners) text += reclaimable_shortfall(plan, listed, !wait_note.empty());
@@ -244,7 +244,7 @@ std::string default_plan_notes(const cleanup::Plan& plan, const results::Evaluat
 
 // Writes the plan in the requested format, and describes it on standard error. `notes` follow the table of groups. A
 // list in the format `text` is read without standard error, so it repeats the `missed` parts of the cluster.
-Result<void> write_and_describe_plan(const PlanArguments& command, const PlanOutput& output, const cleanup::Plan& plan,
+Result<void> write_and_describe_plan(const PlanArguments& command, const PlanOutput& output, const plan::Plan& plan,
                                      const std::string& notes, const std::vector<std::string>& missed) {
   if (command.format == "text") {
     const std::size_t width = command.out.empty() ? width_if_terminal(STDOUT_FILENO) : 0;
@@ -253,7 +253,7 @@ Result<void> write_and_describe_plan(const PlanArguments& command, const PlanOut
     return output.write(text);
   }
   const Result<void> written =
-      command.format == "json" ? output.write(cleanup::plan_json(plan) + "\n") : output.write(plan);
+      command.format == "json" ? output.write(plan::plan_json(plan) + "\n") : output.write(plan);
   if (!written) return written;
   std::cerr << plan_overview(plan, {.width = width_if_terminal(STDERR_FILENO), .lists_all = false}) << notes;
   std::ranges::for_each(missed, print_note);
@@ -267,23 +267,23 @@ Result<std::optional<Duration>> parse_what_if_expiration(const PlanArguments& co
   if (!command.what_if.starts_with(kExpire)) {
     return Error{Errc::kConfig, "--what-if: '" + command.what_if + "' is not expire=TIME, e.g. expire=7d"};
   }
-  const auto length = cleanup::parse_expiration(std::string_view(command.what_if).substr(kExpire.size()));
+  const auto length = plan::parse_expiration(std::string_view(command.what_if).substr(kExpire.size()));
   if (!length) return length.error().at("--what-if");
   return std::optional(*length);
 }
 
 // Returns the output of --what-if. It suggests a command only if all of one namespace was just read.
 std::string expiration_preview(const PlanArguments& command, const config::Settings& settings, const PlanInput& input,
-                               const cleanup::PlanOptions& options, Duration expire) {
-  const cleanup::ExpirationPreview preview = cleanup::what_if(*input.snapshot, *input.evaluation, expire);
-  if (command.format == "json") return cleanup::what_if_json(preview) + "\n";
+                               const plan::PlanOptions& options, Duration expire) {
+  const plan::ExpirationPreview preview = plan::what_if(*input.snapshot, *input.evaluation, expire);
+  if (command.format == "json") return plan::what_if_json(preview) + "\n";
   std::string text = what_if_text(preview, command.out.empty() ? width_if_terminal(STDOUT_FILENO) : 0);
   const bool is_one_namespace = command.selection.namespaces.size() == 1 && command.selection.topics.empty();
   const bool is_complete = !input.has_failed_reads && preview.not_evaluated.empty();
   if (!is_one_namespace || !is_complete || !command.from.file.empty()) return text;
   const detector::Silences silences(thresholds_from_settings(settings).silences);
-  return text + cleanup::expiration_advice(command.selection.namespaces.front(), *input.snapshot, *input.evaluation,
-                                           silences, options);
+  return text + plan::expiration_advice(command.selection.namespaces.front(), *input.snapshot, *input.evaluation,
+                                        silences, options);
 }
 
 }  // namespace
@@ -345,7 +345,7 @@ int run(const PlanArguments& command) {
   if (sources) {
     if (const auto added = add_source_and_run_lookups(*sources, *input, *options); !added) return fail(added.error());
   }
-  auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, *options);
+  auto plan = plan::make_plan(*input->snapshot, *input->evaluation, *options);
   auto missed = incomplete_plan_notes(*input);
   if (options->has_unchecked_tenants) missed.emplace_back(cleanup::kUncheckedTenantsNote);
   if (sources) std::ranges::move(scope_notes(*sources, plan, *input->evaluation), std::back_inserter(missed));
@@ -353,7 +353,7 @@ int run(const PlanArguments& command) {
   for (std::string& note : unknown_owner_notes(selection.owners, *input->evaluation)) missed.push_back(std::move(note));
   const auto listing = make_listing(*input->evaluation, selection);
   const results::Evaluation& listed = listing ? *listing : *input->evaluation;
-  const std::string wait_note = selection.has_names() ? "" : cleanup::reconnect_wait_note(*input->snapshot, listed);
+  const std::string wait_note = selection.has_names() ? "" : plan::reconnect_wait_note(*input->snapshot, listed);
   if (!wait_note.empty()) plan.notes.push_back(wait_note);
   if (const auto& outage = input->evaluation->outage)
     missed.push_back(fmt::format("{} First, {}.", outage->cause, outage->remedy));

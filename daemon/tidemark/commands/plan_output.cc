@@ -12,29 +12,28 @@
 #include "base/text/escape.h"
 #include "base/units.h"
 #include "cleanup/keep_store.h"
-#include "cleanup/plan_formats.h"
-#include "cleanup/plan_keeps.h"
 #include "daemon/shared/cli/admin_session.h"
 #include "daemon/shared/cli/options.h"
 #include "daemon/shared/cli/plan_bytes.h"
 #include "daemon/tidemark/commands/output_file.h"
+#include "plan/plan_formats.h"
+#include "plan/plan_keeps.h"
 
 namespace tidemark::daemon {
 
 PlanOutput::PlanOutput(std::string file, const ClusterSettings* cluster) : file_(std::move(file)), cluster_(cluster) {}
 
 // Returns an empty plan if the file holds none.
-Result<cleanup::Plan> PlanOutput::read_replaceable_plan() const {
-  if (std::error_code ignored; file_ == "-" || !std::filesystem::is_regular_file(file_, ignored))
-    return cleanup::Plan();
+Result<plan::Plan> PlanOutput::read_replaceable_plan() const {
+  if (std::error_code ignored; file_ == "-" || !std::filesystem::is_regular_file(file_, ignored)) return plan::Plan();
   const Result<std::string> bytes = read_plan_bytes(file_);
   if (!bytes) {
     return Error{Errc::kIo,
                  fmt::format("--out: {}. It may be a plan with keeps. Make it readable, or choose another file.",
                              bytes.error().text())};
   }
-  if (!cleanup::looks_like_plan(*bytes)) return cleanup::Plan();
-  Result<cleanup::Plan> plan = cleanup::parse_plan(*bytes, file_);
+  if (!plan::looks_like_plan(*bytes)) return plan::Plan();
+  Result<plan::Plan> plan = plan::parse_plan(*bytes, file_);
   if (!plan) {
     return Error{Errc::kConfig,
                  "--out: the existing plan cannot be read, so replacing it could lose a keep. " + plan.error().text()};
@@ -43,8 +42,8 @@ Result<cleanup::Plan> PlanOutput::read_replaceable_plan() const {
   return plan;
 }
 
-Result<void> PlanOutput::check_keeps_are_stored(const cleanup::Plan& replaced) const {
-  const std::vector<cleanup::PlanKeep> keeps = cleanup::keeps_in(replaced);
+Result<void> PlanOutput::check_keeps_are_stored(const plan::Plan& replaced) const {
+  const std::vector<plan::PlanKeep> keeps = plan::keeps_in(replaced);
   if (keeps.empty()) return {};
   if (cluster_ == nullptr) {
     return Error{Errc::kConfig,
@@ -54,7 +53,7 @@ Result<void> PlanOutput::check_keeps_are_stored(const cleanup::Plan& replaced) c
   }
   const auto session = AdminSession::create(cluster_->all, cluster_->cluster);
   if (!session) return session.error();
-  const Result<std::vector<cleanup::PlanKeep>> missing =
+  const Result<std::vector<plan::PlanKeep>> missing =
       cleanup::keeps_missing_in_pulsar(**session, keeps, SystemClock{}.now());
   if (!missing) return missing.error().at(fmt::format("--out: cannot check that Pulsar has the keeps of {}", file_));
   if (missing->empty()) return {};
@@ -70,14 +69,13 @@ Result<void> PlanOutput::check_keeps_are_stored(const cleanup::Plan& replaced) c
 }
 
 Result<void> PlanOutput::replace(const std::function<void(std::ostream&)>& write_content) const {
-  const Result<cleanup::Plan> replaced = read_replaceable_plan();
+  const Result<plan::Plan> replaced = read_replaceable_plan();
   if (!replaced) return replaced.error();
   OutputFile out;
   if (Result<void> opened = out.open(file_, OutputFile::Mode::kAtomic); !opened) return opened;
   write_content(out.stream());
   if (Result<void> finished = out.finish(); !finished) return finished;
-  const auto approved =
-      std::ranges::count(replaced->groups, cleanup::Answer::kApproved, &cleanup::PlannedGroup::answer);
+  const auto approved = std::ranges::count(replaced->groups, plan::Answer::kApproved, &plan::PlannedGroup::answer);
   if (approved > 0) {
     print_note(fmt::format("Dropped the approval of {} in the previous {}. An approval is never carried over.",
                            counted(approved, "group"), file_));
@@ -86,13 +84,13 @@ Result<void> PlanOutput::replace(const std::function<void(std::ostream&)>& write
 }
 
 Result<void> PlanOutput::check() const {
-  const Result<cleanup::Plan> replaced = read_replaceable_plan();
+  const Result<plan::Plan> replaced = read_replaceable_plan();
   if (!replaced) return replaced.error();
   return {};
 }
 
-Result<void> PlanOutput::write(const cleanup::Plan& plan) const {
-  return replace([&](std::ostream& out) { cleanup::write_plan_yaml(plan, out); });
+Result<void> PlanOutput::write(const plan::Plan& plan) const {
+  return replace([&](std::ostream& out) { plan::write_plan_yaml(plan, out); });
 }
 
 Result<void> PlanOutput::write(const std::string& text) const {

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "base/result.h"
-#include "cleanup/plan.h"
 #include "daemon/shared/cli/cluster_settings.h"
+#include "plan/plan.h"
 
 namespace tidemark::daemon {
 
@@ -21,12 +21,12 @@ class PlanOutput {
   // Checks that the file holds no plan whose keeps are missing in Pulsar, so that the command can fail before it scans.
   Result<void> check() const;
   // Checks that again, and replaces the file. Says on standard error which approvals were dropped.
-  Result<void> write(const cleanup::Plan& plan) const;
+  Result<void> write(const plan::Plan& plan) const;
   Result<void> write(const std::string& text) const;
 
  private:
-  Result<cleanup::Plan> read_replaceable_plan() const;
-  Result<void> check_keeps_are_stored(const cleanup::Plan& replaced) const;
+  Result<plan::Plan> read_replaceable_plan() const;
+  Result<void> check_keeps_are_stored(const plan::Plan& replaced) const;
   Result<void> replace(const std::function<void(std::ostream&)>& write_content) const;
 
   std::string file_;

@@ -20,10 +20,6 @@
 #include "base/text/escape.h"
 #include "base/time.h"
 #include "base/units.h"
-#include "cleanup/caution.h"
-#include "cleanup/group_text.h"
-#include "cleanup/plan.h"
-#include "cleanup/plan_formats.h"
 #include "detector/naming/silences.h"
 #include "model/finding.h"
 #include "model/name_glob.h"
@@ -31,6 +27,10 @@
 #include "model/results/evaluation.h"
 #include "model/results/subscription.h"
 #include "model/states.h"
+#include "plan/caution.h"
+#include "plan/group_text.h"
+#include "plan/plan.h"
+#include "plan/plan_formats.h"
 #include "report/text/table_layout.h"
 
 namespace tidemark::daemon {
@@ -42,9 +42,9 @@ std::string coarse_backlog_age(Duration age) {
 }
 
 // Returns the range of the members' backlog ages, such as "11d to 37d".
-std::string backlog_ages_cell(const cleanup::PlannedGroup& group) {
+std::string backlog_ages_cell(const plan::PlannedGroup& group) {
   std::set<Duration> ages;
-  for (const cleanup::PlannedRemoval& member : group.members) ages.insert(member.backlog_age());
+  for (const plan::PlannedRemoval& member : group.members) ages.insert(member.backlog_age());
   ages.erase(Duration{0});
   if (ages.empty()) return "-";
   const std::string youngest = coarse_backlog_age(*ages.begin());
@@ -54,12 +54,12 @@ std::string backlog_ages_cell(const cleanup::PlannedGroup& group) {
 }
 
 // Returns what an owner must know before agreeing to the removal.
-std::vector<std::string> planned_group_notes(const cleanup::PlannedGroup& group) {
-  const cleanup::PlannedRemoval& first = group.members.front();
+std::vector<std::string> planned_group_notes(const plan::PlannedGroup& group) {
+  const plan::PlannedRemoval& first = group.members.front();
   std::vector<std::string> notes;
   if (first.has_delayed_messages) notes.emplace_back("It has delayed messages.");
-  const auto deletes_topic = [](const cleanup::PlannedRemoval& member) {
-    return member.cautions.contains(cleanup::Caution::kTopicDeletion);
+  const auto deletes_topic = [](const plan::PlannedRemoval& member) {
+    return member.cautions.contains(plan::Caution::kTopicDeletion);
   };
   if (const auto count = std::ranges::count_if(group.members, deletes_topic); count > 0)
     notes.push_back(fmt::format("The broker may then delete {}.",
@@ -68,7 +68,7 @@ std::vector<std::string> planned_group_notes(const cleanup::PlannedGroup& group)
   if (group.connected > 0 && model::has_chosen_name(first.group))
     notes.push_back(fmt::format("This name has a consumer on {}.", counted(group.connected, "other topic")));
   std::set<std::string> ended;
-  for (const cleanup::PlannedRemoval& member : group.members) {
+  for (const plan::PlannedRemoval& member : group.members) {
     if (member.expired_silence) ended.insert(detector::expired_silence_sentence(*member.expired_silence));
   }
   notes.insert(notes.end(), ended.begin(), ended.end());
@@ -76,29 +76,28 @@ std::vector<std::string> planned_group_notes(const cleanup::PlannedGroup& group)
   return notes;
 }
 
-report::TableRow planned_group_row(const cleanup::PlannedGroup& group, bool shows_owner) {
+report::TableRow planned_group_row(const plan::PlannedGroup& group, bool shows_owner) {
   std::set<std::string_view> states;
   std::set<std::string_view> topics;
-  for (const cleanup::PlannedRemoval& member : group.members) {
+  for (const plan::PlannedRemoval& member : group.members) {
     states.insert(member.state);
     topics.insert(member.topic);
   }
   report::TableRow row;
   row.head = fmt::to_string(fmt::join(states, ", "));
-  row.names = {cleanup::members_cell(group.name, group.members.size(), group.members.size()),
-               cleanup::topics_cell(topics)};
+  row.names = {plan::members_cell(group.name, group.members.size(), group.members.size()), plan::topics_cell(topics)};
   if (shows_owner) row.names.push_back(group.owner.empty() ? "unknown" : group.owner);
-  row.values = {backlog_ages_cell(group), cleanup::reclaimable_cell(group.frees)};
+  row.values = {backlog_ages_cell(group), plan::reclaimable_cell(group.frees)};
   row.notes = {fmt::to_string(fmt::join(planned_group_notes(group), " "))};
   return row;
 }
 
 // Lists each owner's groups together. The owner of the largest group comes first.
-std::string planned_groups_table(std::span<const cleanup::PlannedGroup> groups, std::size_t width) {
-  const bool shows_owner = !std::ranges::all_of(groups, &std::string::empty, &cleanup::PlannedGroup::owner);
+std::string planned_groups_table(std::span<const plan::PlannedGroup> groups, std::size_t width) {
+  const bool shows_owner = !std::ranges::all_of(groups, &std::string::empty, &plan::PlannedGroup::owner);
   std::map<std::string_view, std::size_t> owner_ranks;
-  std::multimap<std::size_t, const cleanup::PlannedGroup*> by_owner;
-  for (const cleanup::PlannedGroup& group : groups)
+  std::multimap<std::size_t, const plan::PlannedGroup*> by_owner;
+  for (const plan::PlannedGroup& group : groups)
     by_owner.emplace(owner_ranks.try_emplace(group.owner, owner_ranks.size()).first->second, &group);
   std::vector<report::TableRow> rows;
   rows.reserve(groups.size());
@@ -109,9 +108,9 @@ std::string planned_groups_table(std::span<const cleanup::PlannedGroup> groups, 
   return report::render_table(header, std::move(rows), width, /*color=*/false);
 }
 
-std::string skipped_subscription_lines(const cleanup::Plan& plan, std::size_t max_lines) {
+std::string skipped_subscription_lines(const plan::Plan& plan, std::size_t max_lines) {
   std::map<std::string, std::string_view> skipped;  // counts all partitions of a subscription as one
-  for (const cleanup::SkippedSubscription& entry : plan.skipped)
+  for (const plan::SkippedSubscription& entry : plan.skipped)
     skipped[fmt::format("{} [{}]", model::without_partition(entry.topic), entry.subscription)] = entry.reason;
   if (skipped.empty()) return {};
   std::string text = fmt::format("Skipped: {}.\n", skipped.size());
@@ -124,11 +123,11 @@ std::string skipped_subscription_lines(const cleanup::Plan& plan, std::size_t ma
 
 }  // namespace
 
-std::string plan_overview(const cleanup::Plan& plan, const PlanLayout& layout) {
+std::string plan_overview(const plan::Plan& plan, const PlanLayout& layout) {
   constexpr std::size_t kMaxGroups = 50;
   constexpr std::size_t kMaxSkipped = 3;
   std::string text;
-  for (const std::string& line : cleanup::plan_summary(plan)) text += formats::escape_unprintable(line) + "\n";
+  for (const std::string& line : plan::plan_summary(plan)) text += formats::escape_unprintable(line) + "\n";
   if (!plan.groups.empty()) {
     const std::size_t shown = layout.lists_all ? plan.groups.size() : std::min(kMaxGroups, plan.groups.size());
     text += "\n" + planned_groups_table(std::span(plan.groups).first(shown), layout.width);
@@ -144,7 +143,7 @@ std::string plan_overview(const cleanup::Plan& plan, const PlanLayout& layout) {
   return text;
 }
 
-std::string reclaimable_shortfall(const cleanup::Plan& plan, const results::Evaluation& evaluation, bool is_waiting) {
+std::string reclaimable_shortfall(const plan::Plan& plan, const results::Evaluation& evaluation, bool is_waiting) {
   const std::int64_t total = evaluation.totals().pinned.reclaimable_bytes.value_or(0);
   if (plan.frees().bytes >= total) return {};
   std::string text =

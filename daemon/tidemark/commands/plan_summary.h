@@ -5,8 +5,8 @@
 #include <cstddef>
 #include <string>
 
-#include "cleanup/plan.h"
 #include "model/results/evaluation.h"
+#include "plan/plan.h"
 
 namespace tidemark::daemon {
 
@@ -16,11 +16,11 @@ struct PlanLayout {
 };
 
 // Returns the plan's outcome, a table with one row per group, and the reasons why subscriptions were skipped.
-std::string plan_overview(const cleanup::Plan& plan, const PlanLayout& layout);
+std::string plan_overview(const plan::Plan& plan, const PlanLayout& layout);
 
 // If the plan frees fewer bytes than `tidemark scan` reports as reclaimable, gives both numbers and the reason.
 // `is_waiting` is true if the plan waits for consumers that may only be reconnecting.
-std::string reclaimable_shortfall(const cleanup::Plan& plan, const results::Evaluation& evaluation, bool is_waiting);
+std::string reclaimable_shortfall(const plan::Plan& plan, const results::Evaluation& evaluation, bool is_waiting);
 
 // Counts the unused, suspect, idle and unknown subscriptions that the default plan omits.
 std::string omitted_subscription_counts(const results::Evaluation& evaluation);

@@ -19,21 +19,21 @@
 #include "base/text/escape.h"
 #include "base/time.h"
 #include "base/units.h"
-#include "cleanup/group_text.h"
-#include "cleanup/what_if.h"
 #include "detector/cursor/expiration.h"
 #include "model/finding.h"
 #include "model/name_glob.h"
 #include "model/names.h"
 #include "model/protection.h"
 #include "model/states.h"
+#include "plan/group_text.h"
+#include "plan/what_if.h"
 #include "report/text/table_layout.h"
 
 namespace tidemark::daemon {
 namespace {
 
-using cleanup::ExpiringSubscription;
 using detector::Expiry;
+using plan::ExpiringSubscription;
 
 // How much speaks against letting a subscription expire, most first.
 enum class ExpiryConcern : std::uint8_t { kKept, kPeriodic, kRecentlyUsed, kUnproven, kNone, kNeverExpires };
@@ -54,7 +54,7 @@ struct ExpiringGroup {
 };
 
 // Returns the groups in the order of their concern, and then of their first expiry.
-std::vector<ExpiringGroup> expiring_groups(const cleanup::ExpirationPreview& preview) {
+std::vector<ExpiringGroup> expiring_groups(const plan::ExpirationPreview& preview) {
   using Key =
       std::tuple<std::string_view, std::string_view, ExpiryConcern, detector::KeptBecause, std::optional<Duration>>;
   std::map<Key, std::size_t> indexes;
@@ -129,8 +129,8 @@ report::TableRow expiring_group_row(const ExpiringGroup& group, bool shows_owner
   const bool has_one_name = count == 1 || !model::has_generated_names(first.group);
   report::TableRow row;
   row.head = fmt::to_string(fmt::join(states, ", "));
-  row.names = {cleanup::members_cell(has_one_name ? first.subscription : first.group, count, count),
-               cleanup::topics_cell(topics)};
+  row.names = {plan::members_cell(has_one_name ? first.subscription : first.group, count, count),
+               plan::topics_cell(topics)};
   if (shows_owner) row.names.push_back(fmt::to_string(fmt::join(owners, ", ")));
   row.values = {expiry_cell(first)};
   row.notes = {expiring_group_note(group)};
@@ -153,7 +153,7 @@ std::string expiring_groups_table(std::string_view heading, const std::vector<Ex
 
 }  // namespace
 
-std::string what_if_text(const cleanup::ExpirationPreview& preview, std::size_t width) {
+std::string what_if_text(const plan::ExpirationPreview& preview, std::size_t width) {
   std::string text;
   if (const std::int64_t kept = preview.protected_or_silenced_count + preview.overridden_count; kept > 0) {
     text += fmt::format("Do not set this expiration time: it would delete {}.\n",

@@ -4,8 +4,8 @@
 #include <memory>
 #include <utility>
 
-#include "cleanup/what_if.h"
 #include "daemon/tidemark/web/endpoints.h"
+#include "plan/what_if.h"
 #include "report/json.h"
 
 namespace tidemark::daemon::web {
@@ -52,10 +52,9 @@ http::ServerResponse get_what_if(const PollResult& poll, Query& query) {
   const auto text = query.text("expire");
   if (text.empty()) query.reject("expire", "is required, e.g. expire=7d");
   if (const auto error = query.error()) return error_response(400, *error);
-  const auto expire = cleanup::parse_expiration(text);
+  const auto expire = plan::parse_expiration(text);
   if (!expire) return error_response(400, expire.error().at("expire").text());
-  return json_response(
-      cleanup::what_if_json(cleanup::what_if(*poll.snapshot, *poll.evaluation, *expire, kMaxWhatIfEntries)));
+  return json_response(plan::what_if_json(plan::what_if(*poll.snapshot, *poll.evaluation, *expire, kMaxWhatIfEntries)));
 }
 
 }  // namespace tidemark::daemon::web

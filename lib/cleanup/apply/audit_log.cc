@@ -106,8 +106,9 @@ Result<AuditLog> AuditLog::open(const std::string& path, const std::string& url)
   return audit;
 }
 
-Result<void> AuditLog::write(std::string_view event, const PlannedRemoval& removal, const PlannedCursor& cursor,
-                             std::string_view reason, const std::optional<detector::FreedStorage>& frees) {
+Result<void> AuditLog::write(std::string_view event, const plan::PlannedRemoval& removal,
+                             const plan::PlannedCursor& cursor, std::string_view reason,
+                             const std::optional<detector::FreedStorage>& frees) {
   formats::JsonWriter json;
   begin_entry(json, event);
   json.member("topic", cursor.topic);

@@ -10,7 +10,7 @@
 
 #include "base/json/json_writer.h"
 #include "base/result.h"
-#include "cleanup/plan.h"
+#include "plan/plan.h"
 
 namespace tidemark::cleanup {
 
@@ -46,7 +46,7 @@ class AuditLog {
   static Result<AuditLog> open(const std::string& path, const std::string& url);
 
   // Appends an entry and waits until it is on disk. `reason` may be empty. `frees` is set only after a removal.
-  Result<void> write(std::string_view event, const PlannedRemoval& removal, const PlannedCursor& cursor,
+  Result<void> write(std::string_view event, const plan::PlannedRemoval& removal, const plan::PlannedCursor& cursor,
                      std::string_view reason, const std::optional<detector::FreedStorage>& frees = {});
   // Appends an entry for a request to `bookie` ("host:port") with the body `request`, which may be empty.
   Result<void> write(std::string_view event, std::string_view bookie, std::string_view request);

@@ -33,9 +33,9 @@ Result<void> ClusterReader::read_broker_settings() {
   return {};
 }
 
-Result<void> ClusterReader::connect(const Plan& plan, const NamespaceSelection& namespaces) {
+Result<void> ClusterReader::connect(const plan::Plan& plan, const NamespaceSelection& namespaces) {
   if (auto read = read_broker_settings(); !read) return read;
-  for (const PlannedRemoval* removal : plan.removals()) functions_.add_tenant_of(removal->topic);
+  for (const plan::PlannedRemoval* removal : plan.removals()) functions_.add_tenant_of(removal->topic);
   const auto& name = settings_.defaults.cluster;
   const bool names_known = !name.empty() && !plan.cluster.empty();
   if (names_known && name != plan.cluster) {
@@ -50,8 +50,8 @@ Result<void> ClusterReader::connect(const Plan& plan, const NamespaceSelection& 
 
 // Verifies that this is the plan's cluster by finding one planned topic with the same creation time, to the
 // millisecond. The cluster name is not enough: a tenant admin cannot read it, and clusters often share a default name.
-Result<void> ClusterReader::verify_cluster_by_topic_creation(const Plan& plan, const NamespaceSelection& namespaces,
-                                                             bool name_matches) {
+Result<void> ClusterReader::verify_cluster_by_topic_creation(const plan::Plan& plan,
+                                                             const NamespaceSelection& namespaces, bool name_matches) {
   std::set<std::string_view> seen;
   std::optional<Error> verification_error;
   for (const auto* removal : plan.removals()) {
@@ -180,14 +180,14 @@ ClusterReader::TopicMetadata ClusterReader::to_topic_metadata(const std::string&
   }
   const std::string ns(model::namespace_of(topic));
   // No list has a topic with a slash in its name.
-  if (is_three_part_namespace(ns) && reply.is_not_found_by_pulsar) return absent;
+  if (plan::is_three_part_namespace(ns) && reply.is_not_found_by_pulsar) return absent;
   if (reply.status != 500 && !reply.is_not_found_by_pulsar) return reply.error;
   // Brokers also respond with HTTP 500 for a topic that does not exist. The topic list tells the two cases apart.
   const auto cached = topics_by_namespace_.find(ns);
   if (cached == topics_by_namespace_.end() || cached->second.contains(topic)) {
     const Result<std::set<std::string>> listed = read_topic_list(ns);
     if (!listed) return listed.error();
-    if (listed->contains(topic) || (listed->empty() && is_three_part_namespace(ns))) {
+    if (listed->contains(topic) || (listed->empty() && plan::is_three_part_namespace(ns))) {
       topics_by_namespace_.erase(ns);
       return reply.error;
     }

@@ -11,8 +11,8 @@
 #include "cleanup/admin_api.h"
 #include "cleanup/apply/freshness.h"
 #include "cleanup/function_registry.h"
-#include "cleanup/plan.h"
 #include "model/snapshot.h"
+#include "plan/plan.h"
 #include "pulsar/internal_info.h"
 #include "pulsar/segment_layout.h"
 
@@ -26,7 +26,7 @@ class ClusterReader {
 
   // Reads the broker settings and checks that `plan` was written for this cluster. Returns kConfig if it was not, or
   // if that cannot be verified. Call it before the other functions.
-  Result<void> connect(const Plan& plan, const NamespaceSelection& namespaces);
+  Result<void> connect(const plan::Plan& plan, const NamespaceSelection& namespaces);
   // True if this is certainly the cluster that the plan was written for, because a topic has the creation time recorded
   // in the plan. Compacting the bookies requires this proof. Removals do not, because each is checked against the plan.
   bool is_proven_plan_cluster() const { return is_proven_plan_cluster_; }
@@ -67,7 +67,7 @@ class ClusterReader {
 
   TopicMetadata to_topic_metadata(const std::string& topic, const Reply& reply);
   Result<void> read_broker_settings();
-  Result<void> verify_cluster_by_topic_creation(const Plan& plan, const NamespaceSelection& namespaces,
+  Result<void> verify_cluster_by_topic_creation(const plan::Plan& plan, const NamespaceSelection& namespaces,
                                                 bool name_matches);
   Result<std::vector<OptionalTime>> read_creation_times(const std::string& topic);
   void restore_closed_cursors(const std::string& topic, pulsar::InternalInfo& stored) const;

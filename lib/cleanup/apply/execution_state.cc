@@ -2,8 +2,9 @@
 
 namespace tidemark::cleanup {
 
-void ExecutionState::audit(std::string_view event, const PlannedRemoval& removal, const PlannedCursor& cursor,
-                           std::string_view reason, const std::optional<detector::FreedStorage>& frees) {
+void ExecutionState::audit(std::string_view event, const plan::PlannedRemoval& removal,
+                           const plan::PlannedCursor& cursor, std::string_view reason,
+                           const std::optional<detector::FreedStorage>& frees) {
   if (is_dry_run()) return;
   if (const auto written = options.write->audit->write(event, removal, cursor, reason, frees); !written)
     summary.stopped = written.error();
@@ -18,12 +19,12 @@ Outcome ExecutionState::to_failed_outcome(const Error& error) {
   return {Outcome::kFailed, error.text()};
 }
 
-Outcome ExecutionState::audit_not_removed(const PlannedRemoval& removal, Outcome outcome) {
+Outcome ExecutionState::audit_not_removed(const plan::PlannedRemoval& removal, Outcome outcome) {
   for (const auto& cursor : removal.cursors) audit(outcome.event(), removal, cursor, outcome.detail);
   return outcome;
 }
 
-void ExecutionState::report(const PlannedRemoval& removal, const Outcome& outcome) {
+void ExecutionState::report(const plan::PlannedRemoval& removal, const Outcome& outcome) {
   switch (outcome.kind) {
     case Outcome::kRemoved:
       ++summary.removed;
@@ -72,7 +73,7 @@ void ExecutionState::read_rules() {
 
 void ExecutionState::read_namesakes() {
   const Moment start = cluster.now();
-  const Removals removals(pending.begin(), pending.end());
+  const plan::Removals removals(pending.begin(), pending.end());
   const auto may_continue = [this] {
     if (!summary.stopped && !options.sleep(Duration{0})) summary.stopped = Error{Errc::kCancelled, "interrupted"};
     return !summary.stopped;

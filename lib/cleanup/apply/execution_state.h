@@ -15,22 +15,22 @@ namespace tidemark::cleanup {
 struct ExecutionState {
   bool is_dry_run() const { return options.write == nullptr; }
   // Only a dry run checks the unapproved removals too.
-  bool must_check(const PlannedRemoval& removal) const { return removal.approved || is_dry_run(); }
+  bool must_check(const plan::PlannedRemoval& removal) const { return removal.approved || is_dry_run(); }
 
-  bool is_excluded(const PlannedRemoval& removal) const {
+  bool is_excluded(const plan::PlannedRemoval& removal) const {
     return !rules->namespaces.contains(model::namespace_of(removal.topic));
   }
 
-  void audit(std::string_view event, const PlannedRemoval& removal, const PlannedCursor& cursor,
+  void audit(std::string_view event, const plan::PlannedRemoval& removal, const plan::PlannedCursor& cursor,
              std::string_view reason, const std::optional<detector::FreedStorage>& frees = {});
 
   // Returns the outcome for `error`, and ends the run if all further requests would fail too.
   Outcome to_failed_outcome(const Error& error);
 
   // Records in the audit log that a subscription is not removed from any partition. Returns `outcome`.
-  Outcome audit_not_removed(const PlannedRemoval& removal, Outcome outcome);
+  Outcome audit_not_removed(const plan::PlannedRemoval& removal, Outcome outcome);
 
-  void report(const PlannedRemoval& removal, const Outcome& outcome);
+  void report(const plan::PlannedRemoval& removal, const Outcome& outcome);
 
   // Waits until the rate limit allows a deletion, and gets the current rules. Returns false if the run must stop.
   bool wait_for_next_removal();
@@ -41,12 +41,12 @@ struct ExecutionState {
   // Reads the namesakes of the subscriptions that the run has yet to check. Gives up if the run must stop.
   void read_namesakes();
 
-  const Plan& plan;
+  const plan::Plan& plan;
   const ExecuteOptions& options;
   ClusterReader& cluster;
   Namesakes& namesakes;
   const AdminApi& api = cluster.api();
-  std::set<const PlannedRemoval*> pending = {};  // the removals that must be checked, and are not reported yet
+  std::set<const plan::PlannedRemoval*> pending = {};  // the removals that must be checked, and are not reported yet
   Freshness namesakes_freshness{Freshness::Lifetime::kLong};
   Freshness rules_freshness{Freshness::Lifetime::kShort};
   const Rules* rules = nullptr;

@@ -75,7 +75,7 @@ void add_warnings(const Recheck& check, Outcome& outcome) {
 // deletions and provides fresh data for the next safety checks.
 class TopicCleanup {
  public:
-  TopicCleanup(ExecutionState& run, LiveTopic topic, const Removals& removals)
+  TopicCleanup(ExecutionState& run, LiveTopic topic, const plan::Removals& removals)
       : run_(run), topic_(std::move(topic)), removals_(removals) {
     for (const auto& [name, partition] : topic_.partitions()) checked_views_[name] = partition.view;
   }
@@ -84,7 +84,7 @@ class TopicCleanup {
   bool run() && {
     // Process the approved removals in a pass of their own, so that their safety checks assume that the unapproved
     // subscriptions will remain.
-    const auto unapproved = std::ranges::partition_point(removals_, &PlannedRemoval::approved);
+    const auto unapproved = std::ranges::partition_point(removals_, &plan::PlannedRemoval::approved);
     process_all({removals_.begin(), unapproved});
     process_all({unapproved, removals_.end()});
     finish_batch();
@@ -92,7 +92,7 @@ class TopicCleanup {
   }
 
  private:
-  void process_all(std::span<const PlannedRemoval* const> removals) {
+  void process_all(std::span<const plan::PlannedRemoval* const> removals) {
     for (const auto* removal : removals) removal_tracker_.add_expected_removal(*removal);
     for (const auto* removal : removals) {
       if (!run_.wait_for_next_removal()) break;
@@ -103,7 +103,7 @@ class TopicCleanup {
     }
   }
 
-  bool subscription_exists(const PlannedRemoval& removal) const {
+  bool subscription_exists(const plan::PlannedRemoval& removal) const {
     return std::ranges::any_of(
         removal.cursors, [&](const auto& one) { return topic_.find(one.topic, removal.subscription) != nullptr; });
   }
@@ -143,14 +143,14 @@ class TopicCleanup {
   }
 
   // A read that is too old to allow a removal still forbids it, if it has shown a use.
-  void remember_use(const PlannedRemoval& removal) {
+  void remember_use(const plan::PlannedRemoval& removal) {
     for (GuardResult& guard : check_unused_on_broker(run_.plan, removal, removal.cursors, topic_, topic_.snapshot())) {
       if (guard.safety == Safety::kUnsafe) earlier_uses_.try_emplace(&removal, std::move(guard));
     }
   }
 
   // Repeats read_stale_inputs() until all inputs are fresh at the same time, and sets `checked_at_`.
-  Result<void> refresh_inputs(const PlannedRemoval& removal, const Freshness& cursors,
+  Result<void> refresh_inputs(const plan::PlannedRemoval& removal, const Freshness& cursors,
                               const std::function<Result<void>()>& read_cursors) {
     Freshness round;
     for (int rounds = 0; rounds <= kMaxRepeatedChecks;) {
@@ -183,7 +183,7 @@ class TopicCleanup {
     return {};
   }
 
-  Result<void> prepare_checks(const PlannedRemoval& removal) {
+  Result<void> prepare_checks(const plan::PlannedRemoval& removal) {
     if (read_error_) return *read_error_;
     if (run_.is_dry_run()) {
       const Result<void> read = topic_.check_functions(removal.subscription);
@@ -196,7 +196,7 @@ class TopicCleanup {
   }
 
   // Sets `latest_check_` for the partitions of `cursors`. See add_guards_of_run() for the result.
-  std::optional<Outcome> run_checks(const PlannedRemoval& removal, Cursors cursors) {
+  std::optional<Outcome> run_checks(const plan::PlannedRemoval& removal, Cursors cursors) {
     if (cursors.size() == removal.cursors.size()) {
       latest_check_ = recheck(run_.plan, removal, topic_, removal_tracker_, *run_.rules);
     } else {
@@ -207,7 +207,7 @@ class TopicCleanup {
     return add_guards_of_run(removal);
   }
 
-  Outcome process(const PlannedRemoval& removal) {
+  Outcome process(const plan::PlannedRemoval& removal) {
     if (!run_.must_check(removal)) return {Outcome::kUnapproved};
     if (!subscription_exists(removal)) return run_.audit_not_removed(removal, {Outcome::kGone});
     if (const Result<void> read = prepare_checks(removal); !read)
@@ -228,7 +228,7 @@ class TopicCleanup {
 
   // Adds the guards of the namesakes and the bookies to `latest_check_`. Returns an outcome only if a namesake could
   // not be read, and no guard forbids the removal.
-  std::optional<Outcome> add_guards_of_run(const PlannedRemoval& removal) {
+  std::optional<Outcome> add_guards_of_run(const plan::PlannedRemoval& removal) {
     GuardResults& guards = latest_check_.guards;
     if (run_.is_excluded(removal)) guards.push_back(GuardResult::unsafe(kExcludedNamespaceReason));
     const Result<GuardResult> namesakes = run_.namesakes.check(removal, run_.rules->history);
@@ -240,7 +240,7 @@ class TopicCleanup {
     return std::nullopt;
   }
 
-  Decision decide_on(const PlannedRemoval& removal) const {
+  Decision decide_on(const plan::PlannedRemoval& removal) const {
     std::set<BlindSpot> accepted{BlindSpot::kBookies};
     if (run_.is_dry_run()) {
       accepted.insert(BlindSpot::kUnloadedTopic);
@@ -251,7 +251,7 @@ class TopicCleanup {
   }
 
   // The confirmation cannot warn about the messages of an unloaded topic, so ask once the topic has been loaded.
-  bool asks_and_gets_confirmation(const PlannedRemoval& removal, const GuardResult& refusal) {
+  bool asks_and_gets_confirmation(const plan::PlannedRemoval& removal, const GuardResult& refusal) {
     if (refusal.blind_spot != BlindSpot::kMessages || late_confirmation_.has_value()) return false;
     if (run_.is_dry_run() || !run_.options.write->confirm) return false;
     late_confirmation_ = run_.options.write->confirm(removal.topic, refusal.reason);
@@ -357,7 +357,7 @@ class TopicCleanup {
 
   // Deletes the subscription from every partition. The rate limit does not apply between partitions, because a consumer
   // that reconnected halfway through would lose part of its backlog.
-  Outcome remove_from_partitions(const PlannedRemoval& removal) {
+  Outcome remove_from_partitions(const plan::PlannedRemoval& removal) {
     const std::chrono::duration<double> interval(1 / run_.options.write->deletions_per_second);
     run_.next_deletion = run_.api.now() + std::chrono::ceil<SteadyClock::duration>(interval);
     std::size_t removed = 0;
@@ -382,7 +382,7 @@ class TopicCleanup {
       run_.audit(outcome.event(), removal, cursor, outcome.detail, frees);
       if (outcome.kind == Outcome::kGone) continue;
       if (outcome.kind == Outcome::kSkipped) {
-        for (const PlannedCursor& other : remaining.subspan(1))
+        for (const plan::PlannedCursor& other : remaining.subspan(1))
           run_.audit(outcome.event(), removal, other, outcome.detail);
       }
       if (outcome.kind != Outcome::kRemoved) {
@@ -403,7 +403,7 @@ class TopicCleanup {
   }
 
   // Handles HTTP 412 for a DELETE. A consumer may have connected, or the topic may have had no owner.
-  Outcome explain_refusal(const PlannedRemoval& removal, Cursors remaining, const Reply& reply) {
+  Outcome explain_refusal(const plan::PlannedRemoval& removal, Cursors remaining, const Reply& reply) {
     // Read the topic again before the next removal, because the consumers of its other subscriptions may be
     // reconnecting too.
     end_batch();
@@ -416,7 +416,7 @@ class TopicCleanup {
 
   // Reads the partitions of `cursors` again and repeats their safety checks. Returns nullopt if the first cursor can
   // still be removed, and otherwise the outcome to report.
-  std::optional<Outcome> check_again(const PlannedRemoval& removal, Cursors cursors) {
+  std::optional<Outcome> check_again(const plan::PlannedRemoval& removal, Cursors cursors) {
     const auto read_cursors = [&]() -> Result<void> {
       const Moment start = run_.cluster.now();
       for (const auto& cursor : cursors) {
@@ -448,7 +448,7 @@ class TopicCleanup {
 
   // Sends one DELETE for `remaining.front()`. While may_send_delete() is false, checks all remaining partitions again.
   // Returns the outcome if the request was not sent.
-  std::variant<Reply, Outcome> send_checked_delete(const PlannedRemoval& removal, Cursors remaining) {
+  std::variant<Reply, Outcome> send_checked_delete(const plan::PlannedRemoval& removal, Cursors remaining) {
     const auto& cursor = remaining.front();
     for (int checks = 0;; ++checks) {
       if (may_send_delete()) {
@@ -471,7 +471,7 @@ class TopicCleanup {
   }
 
   // Deletes the subscription from the partition `remaining.front()`. `remaining` has the partitions not yet processed.
-  Outcome unsubscribe(const PlannedRemoval& removal, Cursors remaining) {
+  Outcome unsubscribe(const plan::PlannedRemoval& removal, Cursors remaining) {
     const auto& cursor = remaining.front();
     std::variant<Reply, Outcome> sent = send_checked_delete(removal, remaining);
     if (const Outcome* outcome = std::get_if<Outcome>(&sent)) return *outcome;
@@ -514,9 +514,9 @@ class TopicCleanup {
 
   ExecutionState& run_;
   LiveTopic topic_;
-  const Removals& removals_;
+  const plan::Removals& removals_;
   RemovalTracker removal_tracker_;
-  std::vector<std::pair<const PlannedRemoval*, Outcome>> batch_;  // outcomes that are not reported yet
+  std::vector<std::pair<const plan::PlannedRemoval*, Outcome>> batch_;  // outcomes that are not reported yet
   // Subscriptions of earlier batches that passed the checks but were not deleted, as in a dry run. The size predictions
   // treat them as removed.
   std::vector<std::string_view> assumed_removed_;
@@ -529,14 +529,14 @@ class TopicCleanup {
   Moment checked_at_;              // when the inputs of `latest_check_` were last found fresh
   std::int64_t delay_count_at_last_check_ = 0;  // the count of delayed requests before the latest safety check
   std::optional<Error> read_error_;
-  std::map<const PlannedRemoval*, GuardResult> earlier_uses_;  // see remember_use()
-  Recheck latest_check_;                                       // of the subscription that is being processed
+  std::map<const plan::PlannedRemoval*, GuardResult> earlier_uses_;  // see remember_use()
+  Recheck latest_check_;                                             // of the subscription that is being processed
   std::optional<bool> late_confirmation_;  // the answer to WriteAccess::confirm, once it was asked about this topic
   bool has_unconfirmed_deletions_ = false;
 };
 
 // Checks, applies and reports `removals`, which all belong to one topic. The approved ones must come first.
-void process_topic(ExecutionState& run, ClusterReader& cluster, const Removals& removals) {
+void process_topic(ExecutionState& run, ClusterReader& cluster, const plan::Removals& removals) {
   const auto unchecked =
       std::ranges::partition_point(removals, [&](const auto* removal) { return run.must_check(*removal); });
   if (unchecked != removals.begin()) {
@@ -558,9 +558,9 @@ void process_topic(ExecutionState& run, ClusterReader& cluster, const Removals& 
 }
 
 // Reports the removals that the confirmation showed as skipped, and returns the others.
-Removals skip_as_confirmed(ExecutionState& run, const Removals& removals) {
-  Removals others;
-  for (const PlannedRemoval* removal : removals) {
+plan::Removals skip_as_confirmed(ExecutionState& run, const plan::Removals& removals) {
+  plan::Removals others;
+  for (const plan::PlannedRemoval* removal : removals) {
     if (removal->confirmed_skip_reason) {
       run.report(*removal, run.audit_not_removed(*removal, {Outcome::kSkipped, *removal->confirmed_skip_reason}));
     } else {
@@ -588,31 +588,31 @@ std::string_view Outcome::event() const {
   return "needs approval";
 }
 
-std::vector<Removals> removals_by_topic(const Removals& removals) {
-  std::vector<Removals> topics;
+std::vector<plan::Removals> removals_by_topic(const plan::Removals& removals) {
+  std::vector<plan::Removals> topics;
   std::map<std::string_view, std::size_t> index;
   for (const auto* removal : removals) {
     const auto [found, is_new] = index.try_emplace(removal->topic, topics.size());
     if (is_new) topics.emplace_back();
     topics[found->second].push_back(removal);
   }
-  for (auto& topic : topics) std::ranges::stable_partition(topic, &PlannedRemoval::approved);
+  for (auto& topic : topics) std::ranges::stable_partition(topic, &plan::PlannedRemoval::approved);
   return topics;
 }
 
-ExecuteSummary execute(const Plan& plan, const Removals& removals, ClusterReader& cluster,
+ExecuteSummary execute(const plan::Plan& plan, const plan::Removals& removals, ClusterReader& cluster,
                        const ExecuteOptions& options) {
   Namesakes namesakes(plan);
   return execute(plan, removals, cluster, options, namesakes);
 }
 
-ExecuteSummary execute(const Plan& plan, const Removals& removals, ClusterReader& cluster,
+ExecuteSummary execute(const plan::Plan& plan, const plan::Removals& removals, ClusterReader& cluster,
                        const ExecuteOptions& options, Namesakes& namesakes) {
   ExecutionState run{plan, options, cluster, namesakes};
   if (!run.is_dry_run()) cluster.record_question();  // The confirmation has just ended.
-  const Removals to_check = skip_as_confirmed(run, removals);
+  const plan::Removals to_check = skip_as_confirmed(run, removals);
   if (!to_check.empty() && run.wait_for_next_removal()) {
-    for (const PlannedRemoval* removal : to_check) {
+    for (const plan::PlannedRemoval* removal : to_check) {
       if (run.must_check(*removal) && !run.is_excluded(*removal)) run.pending.insert(removal);
     }
     if (!run.pending.empty()) run.read_namesakes();

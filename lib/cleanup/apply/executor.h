@@ -15,7 +15,7 @@
 #include "cleanup/apply/rules.h"
 #include "cleanup/apply/storage_meter.h"
 #include "cleanup/guard.h"
-#include "cleanup/plan.h"
+#include "plan/plan.h"
 
 namespace tidemark::cleanup {
 
@@ -40,7 +40,7 @@ struct Outcome {
   detector::FreedStorage frees = {};  // what this removal frees after the earlier ones from the same topic
   bool is_partly_checked = false;     // a dry run read only the metadata of a partition, to avoid loading it
   bool is_uninspected = false;        // the messages could not be inspected, and no other guard objects
-  Cautions cautions = {};             // those that apply to a removal that has passed the checks
+  plan::Cautions cautions = {};       // those that apply to a removal that has passed the checks
   bool has_unseen_caution = false;    // the approval does not cover a caution, and no other guard objects
   bool is_temporary = false;          // it was skipped, but the same command may succeed later
 
@@ -57,7 +57,7 @@ struct ExecuteOptions {
   std::function<bool(Duration)> sleep;  // returns false if the user has interrupted the run
   WriteAccess* write = nullptr;         // null for a dry run
   // Called with the outcome of each subscription.
-  std::function<void(const PlannedRemoval&, const Outcome&)> report = {};
+  std::function<void(const plan::PlannedRemoval&, const Outcome&)> report = {};
   // If false, a dry run predicts a run with --yes, which skips the subscriptions that need a person's decision.
   bool predicts_confirmation = true;
 };
@@ -73,24 +73,24 @@ struct ExecuteSummary {
   // Subscriptions that no longer existed when the cleanup reached them.
   std::size_t gone = 0;
   std::size_t failed = 0;
-  RemovalTotals waiting;  // the removals that are not approved
+  plan::RemovalTotals waiting;  // the removals that are not approved
   StorageMeter storage;
   std::set<std::string> connected;  // the names of the subscriptions that had a consumer on the topics that were read
   std::optional<Error> stopped;     // why the run ended early
 };
 
 // Splits the removals by topic, in the order in which the topics first appear. A topic's approved removals come first.
-std::vector<Removals> removals_by_topic(const Removals& removals);
+std::vector<plan::Removals> removals_by_topic(const plan::Removals& removals);
 
 // Repeats the safety checks for each of `removals`, deletes the subscription if it is approved, and reports the
 // outcome. First reads their namesakes. Before a DELETE, reads each input again that is no longer fresh; see
 // Freshness. The removals between two reads of a topic are a batch. A scalable topic is read before each
 // removal. Call `cluster.connect()` first. Stops early on an interrupt, if the history or the audit log is
 // unusable, or if the cluster keeps failing or denies a removal.
-ExecuteSummary execute(const Plan& plan, const Removals& removals, ClusterReader& cluster,
+ExecuteSummary execute(const plan::Plan& plan, const plan::Removals& removals, ClusterReader& cluster,
                        const ExecuteOptions& options);
 // Like the above, but shares `namesakes` between several dry runs of one plan, so that each is read only once.
-ExecuteSummary execute(const Plan& plan, const Removals& removals, ClusterReader& cluster,
+ExecuteSummary execute(const plan::Plan& plan, const plan::Removals& removals, ClusterReader& cluster,
                        const ExecuteOptions& options, Namesakes& namesakes);
 
 }  // namespace tidemark::cleanup

@@ -91,7 +91,7 @@ Result<void> add_flow_times(AdminApi& api, const std::string& broker, model::Top
 
 }  // namespace
 
-Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const Removals& removals) {
+Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const plan::Removals& removals) {
   LiveTopic live(cluster);
   const auto& topic = live.topic_ = removals.front()->topic;
   std::set<std::string> names;
@@ -229,7 +229,7 @@ Result<void> LiveTopic::refresh_segments() {
   partition.view = std::make_shared<const model::TopicView>(std::move(view));
   marks_.add(*partition.view);
   partition.segments = std::move(*layout);
-  partition.sample = MessageSample{.obstacle = "the admin API does not return the messages of a scalable topic"};
+  partition.sample = plan::MessageSample{.obstacle = "the admin API does not return the messages of a scalable topic"};
   return {};
 }
 
@@ -245,7 +245,7 @@ Result<void> LiveTopic::sample(const std::string& name) {
   for (const model::CursorView& cursor : positions->cursors) {
     if (subscriptions_.contains(cursor.name)) from = std::min(from, cursor.mark_delete.value_or(from));
   }
-  const Result<MessageSample> found =
+  const Result<plan::MessageSample> found =
       api.wait_for(sample_messages(api.async_get(), positions.get(), from, policies_.version, &marks_));
   if (!found)
     return found.error().at(
@@ -270,7 +270,7 @@ Result<void> LiveTopic::refresh_cursors(const std::string& name) {
   partition.view = merge_partition_responses(name, shadow_source_, policies_.defaults.cursor_names, partition.stored,
                                              &*internal, &*stats);
   marks_.add(*partition.view);
-  if (partition.sample) add_counted_delayed_messages(*partition.view, *partition.sample);
+  if (partition.sample) plan::add_counted_delayed_messages(*partition.view, *partition.sample);
   return {};
 }
 

@@ -24,13 +24,13 @@ class LiveTopic {
     // request is expensive: the broker reads every cursor from the metadata store.
     pulsar::InternalInfo stored;
     std::shared_ptr<const model::TopicView> view;
-    std::optional<MessageSample> sample;    // empty until sample() has run
-    std::vector<pulsar::Segment> segments;  // set only for a scalable topic, which has no `stored` metadata
+    std::optional<plan::MessageSample> sample;  // empty until sample() has run
+    std::vector<pulsar::Segment> segments;      // set only for a scalable topic, which has no `stored` metadata
   };
 
   // Reads the policies and metadata of the topic that all `removals` belong to. This loads the topic only if it is
   // scalable, because such a topic lists its subscriptions only in its statistics. `cluster` must outlive the result.
-  static Result<LiveTopic> read(ClusterReader& cluster, const Removals& removals);
+  static Result<LiveTopic> read(ClusterReader& cluster, const plan::Removals& removals);
 
   // Returns one partition or non-partitioned topic whose metadata is known, without policies. Sends no request.
   static LiveTopic of_partition(ClusterReader& cluster, const std::string& name, pulsar::InternalInfo stored);

@@ -7,11 +7,11 @@
 namespace tidemark::cleanup {
 namespace {
 
-std::pair<std::string_view, std::string_view> namespace_and_name(const PlannedRemoval& member) {
+std::pair<std::string_view, std::string_view> namespace_and_name(const plan::PlannedRemoval& member) {
   return {two_part_namespace_of(member.topic), member.subscription};
 }
 
-Result<LiveTopic> read_positions_and_consumers(ClusterReader& cluster, const Removals& members, bool may_load) {
+Result<LiveTopic> read_positions_and_consumers(ClusterReader& cluster, const plan::Removals& members, bool may_load) {
   Result<LiveTopic> topic = LiveTopic::read(cluster, members);
   if (!topic || model::is_scalable(topic->name())) return topic;
   for (const auto& [name, partition] : topic->partitions()) {
@@ -24,29 +24,30 @@ Result<LiveTopic> read_positions_and_consumers(ClusterReader& cluster, const Rem
 
 }  // namespace
 
-Namesakes::Namesakes(const Plan& plan) : plan_(&plan), unplanned_(plan) {
-  for (const PlannedRemoval* member : plan.all_members()) names_[namespace_and_name(*member)].members.push_back(member);
+Namesakes::Namesakes(const plan::Plan& plan) : plan_(&plan), unplanned_(plan) {
+  for (const plan::PlannedRemoval* member : plan.all_members())
+    names_[namespace_and_name(*member)].members.push_back(member);
   std::erase_if(names_, [](const auto& entry) { return entry.second.members.size() == 1; });
   for (const auto& [key, name] : names_) {
-    for (const PlannedRemoval* member : name.members) {
+    for (const plan::PlannedRemoval* member : name.members) {
       members_by_topic_[member->topic].push_back(member);
-      for (const PlannedCursor& cursor : member->cursors)
+      for (const plan::PlannedCursor& cursor : member->cursors)
         cursors_by_partition_[cursor.topic].emplace_back(member, &cursor);
     }
   }
 }
 
-Namesakes::Name* Namesakes::find(const PlannedRemoval& member) {
+Namesakes::Name* Namesakes::find(const plan::PlannedRemoval& member) {
   const auto found = names_.find(namespace_and_name(member));
   return found == names_.end() ? nullptr : &found->second;
 }
 
-std::set<std::string_view> Namesakes::take_unread_topics(const Removals& removals) {
+std::set<std::string_view> Namesakes::take_unread_topics(const plan::Removals& removals) {
   std::set<std::string_view> topics;
-  for (const PlannedRemoval* removal : removals) {
+  for (const plan::PlannedRemoval* removal : removals) {
     Name* name = find(*removal);
     if (name == nullptr || std::exchange(name->is_read, true)) continue;
-    for (const PlannedRemoval* member : name->members) {
+    for (const plan::PlannedRemoval* member : name->members) {
       if (taken_topics_.insert(member->topic).second) topics.insert(member->topic);
     }
   }
@@ -77,7 +78,7 @@ void Namesakes::observe(const LiveTopic& topic) {
   const auto members = members_by_topic_.find(topic.name());
   if (members == members_by_topic_.end()) return;
   const model::Snapshot snapshot = topic.snapshot();
-  for (const PlannedRemoval* member : members->second) {
+  for (const plan::PlannedRemoval* member : members->second) {
     find(*member)->doubts.erase(member->topic);
     for (GuardResult& unplanned : check_partition_list(*member, topic)) record(*member, std::move(unplanned));
     for (GuardResult& unused : check_unused_on_broker(*plan_, *member, member->cursors, topic, snapshot))
@@ -87,7 +88,7 @@ void Namesakes::observe(const LiveTopic& topic) {
 
 void Namesakes::observe(const LiveTopic& topic, Cursors read) {
   const model::Snapshot snapshot = topic.snapshot();
-  for (const PlannedCursor& partition : read) {
+  for (const plan::PlannedCursor& partition : read) {
     const auto cursors = cursors_by_partition_.find(partition.topic);
     if (cursors == cursors_by_partition_.end()) continue;
     for (const auto& [member, cursor] : cursors->second) {
@@ -102,16 +103,16 @@ void Namesakes::record_failure(std::string_view topic, const Error& error) {
   if (members == members_by_topic_.end()) return;
   const Error failure =
       error.at(fmt::format("cannot check the subscription with the same name on {}", model::without_domain(topic)));
-  for (const PlannedRemoval* member : members->second) {
+  for (const plan::PlannedRemoval* member : members->second) {
     if (!removed_.contains(member)) find(*member)->doubts.insert_or_assign(member->topic, Result<GuardResult>(failure));
   }
 }
 
-void Namesakes::record_use(const PlannedRemoval& member, const std::string& reason) {
+void Namesakes::record_use(const plan::PlannedRemoval& member, const std::string& reason) {
   record(member, GuardResult::unsafe(reason));
 }
 
-void Namesakes::record(const PlannedRemoval& member, GuardResult unused) {
+void Namesakes::record(const plan::PlannedRemoval& member, GuardResult unused) {
   Name* name = find(member);
   if (name == nullptr || name->use || unused.is_safe()) return;
   unused.reason =
@@ -123,16 +124,16 @@ void Namesakes::record(const PlannedRemoval& member, GuardResult unused) {
   }
 }
 
-Result<GuardResult> Namesakes::check(const PlannedRemoval& removal, const RecordedActivity& history) {
+Result<GuardResult> Namesakes::check(const plan::PlannedRemoval& removal, const RecordedActivity& history) {
   Result<GuardResult> planned = check_planned(removal, history);
   return planned && planned->is_safe() ? unplanned_.check(removal, history) : planned;
 }
 
-Result<GuardResult> Namesakes::check_planned(const PlannedRemoval& removal, const RecordedActivity& history) {
+Result<GuardResult> Namesakes::check_planned(const plan::PlannedRemoval& removal, const RecordedActivity& history) {
   Name* name = find(removal);
   if (name == nullptr) return GuardResult::safe();
   if (std::exchange(name->history_ms, history.poll_ms()) != history.poll_ms()) {
-    for (const PlannedRemoval* member : name->members)
+    for (const plan::PlannedRemoval* member : name->members)
       record(*member, check_unused_in_history(*plan_, *member, member->cursors, history));
   }
   if (name->use) return *name->use;

@@ -18,7 +18,7 @@
 #include "cleanup/apply/recorded_activity.h"
 #include "cleanup/apply/unplanned_namesakes.h"
 #include "cleanup/guard.h"
-#include "cleanup/plan.h"
+#include "plan/plan.h"
 
 namespace tidemark::cleanup {
 
@@ -27,15 +27,15 @@ namespace tidemark::cleanup {
 class Namesakes {
  public:
   // `plan` must outlive this object, and its members must not move.
-  explicit Namesakes(const Plan& plan);
+  explicit Namesakes(const plan::Plan& plan);
 
   // Returns the topics that must be read before `removals` are checked. Returns each topic only once until expire().
-  std::set<std::string_view> take_unread_topics(const Removals& removals);
+  std::set<std::string_view> take_unread_topics(const plan::Removals& removals);
   // Reads the positions and consumers of the namesakes on `topic`, if it has any. Unless `may_load` is true, reads only
   // the metadata of an unloaded partition.
   void read(ClusterReader& cluster, std::string_view topic, bool may_load);
   // See UnplannedNamesakes::read().
-  void read_unplanned(ClusterReader& cluster, const Removals& removals, bool may_load,
+  void read_unplanned(ClusterReader& cluster, const plan::Removals& removals, bool may_load,
                       const std::function<bool()>& may_continue) {
     unplanned_.read(cluster, removals, may_load, may_continue);
   }
@@ -48,35 +48,36 @@ class Namesakes {
   // Records that the namesakes on `topic` could not be read. The next observe() clears the error.
   void record_failure(std::string_view topic, const Error& error);
   // Records that a consumer of this subscription was found in another way.
-  void record_use(const PlannedRemoval& member, const std::string& reason);
+  void record_use(const plan::PlannedRemoval& member, const std::string& reason);
   // Records that the subscription was removed, so that it no longer matters whether its topic can be read.
-  void record_removal(const PlannedRemoval& member) { removed_.insert(&member); }
+  void record_removal(const plan::PlannedRemoval& member) { removed_.insert(&member); }
 
   // Returns the guard that is safe if no namesake of `removal` may have been used since the plan. Fails if one could
   // not be read. `history` is the daemon's, and may be empty. Sends no requests.
-  Result<GuardResult> check(const PlannedRemoval& removal, const RecordedActivity& history);
+  Result<GuardResult> check(const plan::PlannedRemoval& removal, const RecordedActivity& history);
 
  private:
   // One subscription name in one namespace.
   struct Name {
-    Removals members;
+    plan::Removals members;
     bool is_read = false;
     std::optional<GuardResult> use;
     std::map<std::string_view, Result<GuardResult>> doubts;  // by topic; its latest read has failed or proves nothing
     std::optional<TimeMs> history_ms;  // the last poll of the history that was searched; 0 if it has none
   };
 
-  Result<GuardResult> check_planned(const PlannedRemoval& removal, const RecordedActivity& history);
-  Name* find(const PlannedRemoval& member);
-  void record(const PlannedRemoval& member, GuardResult unused);
+  Result<GuardResult> check_planned(const plan::PlannedRemoval& removal, const RecordedActivity& history);
+  Name* find(const plan::PlannedRemoval& member);
+  void record(const plan::PlannedRemoval& member, GuardResult unused);
 
-  const Plan* plan_;
+  const plan::Plan* plan_;
   UnplannedNamesakes unplanned_;
   std::map<std::pair<std::string_view, std::string_view>, Name> names_;
-  std::map<std::string_view, Removals> members_by_topic_;
-  std::map<std::string_view, std::vector<std::pair<const PlannedRemoval*, const PlannedCursor*>>> cursors_by_partition_;
+  std::map<std::string_view, plan::Removals> members_by_topic_;
+  std::map<std::string_view, std::vector<std::pair<const plan::PlannedRemoval*, const plan::PlannedCursor*>>>
+      cursors_by_partition_;
   std::set<std::string_view> taken_topics_;
-  std::set<const PlannedRemoval*> removed_;
+  std::set<const plan::PlannedRemoval*> removed_;
 };
 
 }  // namespace tidemark::cleanup

@@ -5,11 +5,11 @@
 #include <algorithm>
 
 #include "base/units.h"
-#include "cleanup/risks.h"
-#include "cleanup/safeguards.h"
 #include "history/cursor/eviction.h"
 #include "history/cursor/source.h"
 #include "model/policies.h"
+#include "plan/risks.h"
+#include "plan/safeguards.h"
 #include "pulsar/retention/pins.h"
 #include "pulsar/retention/protection.h"
 
@@ -20,7 +20,8 @@ namespace {
 constexpr TimeMs kClockToleranceMs = 60000;
 
 // True if the cursor's mark-delete position has changed since the plan was written.
-bool has_moved(const PlannedCursor& planned, const LiveTopic::Partition& partition, const model::CursorView& cursor) {
+bool has_moved(const plan::PlannedCursor& planned, const LiveTopic::Partition& partition,
+               const model::CursorView& cursor) {
   const auto now = *cursor.mark_delete;
   if (now == planned.mark_delete) return false;
   // A dry run may see only the position in the metadata store, which can be older than the position in the plan.
@@ -40,7 +41,7 @@ bool has_moved(const PlannedCursor& planned, const LiveTopic::Partition& partiti
 // consumer, so the other possible cause is a cursor reset. Either of these signs indicates a reset:
 // - The broker's last mark-delete advance time is older than the plan's position. A reset does not update that time.
 // - The cursor has passed messages that were too young to expire.
-bool has_moved_only_by_ttl(const PlannedCursor& planned, const model::TopicView& topic,
+bool has_moved_only_by_ttl(const plan::PlannedCursor& planned, const model::TopicView& topic,
                            const model::CursorView& cursor) {
   constexpr Duration kMaxExpiryDelay = std::chrono::minutes{10};  // twice the broker's default expiry check interval
   const auto position = *cursor.mark_delete;
@@ -59,7 +60,7 @@ bool has_moved_only_by_ttl(const PlannedCursor& planned, const model::TopicView&
 
 // True if the backlog in the plan has grown enough to be evicted, and the cursor has then passed as much as an eviction
 // would. A reset within a backlog that is merely near the quota fails one of these.
-bool has_lost_backlog_above_quota(const PlannedCursor& planned, const history::Observation& seen) {
+bool has_lost_backlog_above_quota(const plan::PlannedCursor& planned, const history::Observation& seen) {
   constexpr double kMinQuotaShareBeforeEviction = 0.98;  // below 100%, because a part of a ledger has an estimated size
   constexpr double kMaxQuotaShareAfterEviction = 0.95;   // above the broker's 90%, because entry sizes vary
   if (!planned.last_confirmed || !planned.backlog_bytes) return false;
@@ -76,7 +77,7 @@ bool has_lost_backlog_above_quota(const PlannedCursor& planned, const history::O
 
 // True if the backlog quota alone explains why the cursor has moved since the plan. The caller has ruled out a
 // consumer.
-bool has_moved_only_by_eviction(const PlannedCursor& planned, const model::Snapshot& snapshot,
+bool has_moved_only_by_eviction(const plan::PlannedCursor& planned, const model::Snapshot& snapshot,
                                 const model::TopicView& topic, const model::CursorView& cursor) {
   if (*cursor.mark_delete <= planned.mark_delete) return false;
   const history::Observation seen{topic, cursor, snapshot.at_ms, history::resolve_drain_policies(snapshot, topic)};
@@ -85,7 +86,7 @@ bool has_moved_only_by_eviction(const PlannedCursor& planned, const model::Snaps
 }
 
 // Compares a scalable topic's subscription with the plan.
-GuardResult check_segments_unchanged(Duration plan_age, const PlannedCursor& planned,
+GuardResult check_segments_unchanged(Duration plan_age, const plan::PlannedCursor& planned,
                                      const LiveTopic::Partition& partition,
                                      std::vector<model::SegmentCursor> segments) {
   if (std::ranges::count(partition.segments, planned.topic_created_ms, &pulsar::Segment::created_ms) == 0)
@@ -110,7 +111,7 @@ GuardResult check_segments_unchanged(Duration plan_age, const PlannedCursor& pla
   return GuardResult::safe();
 }
 
-GuardResult check_unchanged_since_plan(TimeMs inactive_ms, Duration plan_age, const PlannedCursor& planned,
+GuardResult check_unchanged_since_plan(TimeMs inactive_ms, Duration plan_age, const plan::PlannedCursor& planned,
                                        const model::Snapshot& snapshot, const LiveTopic::Partition& partition,
                                        const model::CursorView& cursor) {
   if (cursor.kind != model::CursorKind::kSubscription)
@@ -154,11 +155,11 @@ GuardResult check_unchanged_since_plan(TimeMs inactive_ms, Duration plan_age, co
 
 // Any activity after this time prevents the removal. Comparing with the plan's creation time alone would miss a
 // consumer that connected after the scan read the topic, but before the plan was written.
-TimeMs last_accepted_activity_ms(const Plan& plan, const PlannedRemoval& removal) {
+TimeMs last_accepted_activity_ms(const plan::Plan& plan, const plan::PlannedRemoval& removal) {
   return std::min(plan.created_ms, removal.inactive_since_ms + kClockToleranceMs);
 }
 
-GuardResult naming_partition(GuardResult guard, const PlannedRemoval& removal, const std::string& partition) {
+GuardResult naming_partition(GuardResult guard, const plan::PlannedRemoval& removal, const std::string& partition) {
   if (!guard.is_safe() && partition != removal.topic)
     guard.reason += fmt::format(" ({})", partition.substr(removal.topic.size() + 1));
   return guard;
@@ -170,12 +171,13 @@ GuardResult unsafe_if_reason(std::string reason) {
   return GuardResult::unsafe(std::move(reason));
 }
 
-GuardResult check_overrides(const Plan& plan, const PlannedRemoval& removal, const config::Overrides& overrides) {
+GuardResult check_overrides(const plan::Plan& plan, const plan::PlannedRemoval& removal,
+                            const config::Overrides& overrides) {
   const std::optional<Duration> allowed = removal.longest_override(overrides);
   if (!allowed || allowed <= removal.abandoned_after) return GuardResult::safe();
   const Duration inactive{plan.created_ms - removal.inactive_since_ms};
   if (inactive >= *allowed) return GuardResult::safe();
-  return GuardResult::unsafe(allowed_pause_text(*allowed) + "; write a new plan with this configuration");
+  return GuardResult::unsafe(plan::allowed_pause_text(*allowed) + "; write a new plan with this configuration");
 }
 
 // Checks that the partition's messages were inspected. A dead letter there protects the subscriptions of all
@@ -184,7 +186,7 @@ GuardResult check_inspected(const LiveTopic::Partition& partition) {
   if (!partition.sample) return GuardResult::unknown("only the topic's metadata was read", BlindSpot::kUnloadedTopic);
   const std::string_view obstacle = partition.sample->obstacle;
   if (obstacle.empty()) return GuardResult::safe();
-  return GuardResult::unknown(uninspected_messages_warning(obstacle), BlindSpot::kMessages);
+  return GuardResult::unknown(plan::uninspected_messages_warning(obstacle), BlindSpot::kMessages);
 }
 
 // The protection of readers needs the positions of all durable cursors.
@@ -201,8 +203,8 @@ GuardResult check_positions_for_readers(const model::TopicView& topic) {
 }
 
 // True if the broker may have lost the activity timestamps on which the plan relied.
-bool may_have_been_unloaded(const Plan& plan, const PlannedCursor& planned, const LiveTopic::Partition& partition,
-                            const model::CursorView& cursor) {
+bool may_have_been_unloaded(const plan::Plan& plan, const plan::PlannedCursor& planned,
+                            const LiveTopic::Partition& partition, const model::CursorView& cursor) {
   const TimeMs planned_ms = *later_of(plan.created_ms, planned.position_ms);
   // An unload rewrites the cursor's metadata, and a load does not. So a newer time shows another unload.
   if (planned.unloaded) return is_after(cursor.modified_ms, planned_ms);
@@ -216,7 +218,8 @@ bool has_delayed_backlog(const LiveTopic::Partition& partition, const model::Cur
 }
 
 // Either sign is enough, because the broker's counter can drift and is read after the position.
-bool has_unread_messages(const PlannedCursor& planned, const model::TopicView& topic, const model::CursorView& cursor) {
+bool has_unread_messages(const plan::PlannedCursor& planned, const model::TopicView& topic,
+                         const model::CursorView& cursor) {
   const std::int64_t planned_count = std::max<std::int64_t>(0, planned.backlog_entries.value_or(0));
   if (cursor.backlog_entries > planned_count) return true;
   return history::has_exact_position(cursor) && retention::pins_entries(topic.ledgers, *cursor.mark_delete) == true;
@@ -225,7 +228,7 @@ bool has_unread_messages(const PlannedCursor& planned, const model::TopicView& t
 // Pulsar writes an unlimited retention as -1.
 bool is_lower_limit(std::int64_t limit, std::int64_t other) { return limit >= 0 && (other < 0 || limit < other); }
 
-bool has_shorter_retention(const PlannedRemoval& removal, const model::Snapshot& snapshot,
+bool has_shorter_retention(const plan::PlannedRemoval& removal, const model::Snapshot& snapshot,
                            const model::TopicView& topic) {
   if (!removal.retention_policy) return false;
   const model::Retention shown = *removal.retention_policy;
@@ -234,10 +237,10 @@ bool has_shorter_retention(const PlannedRemoval& removal, const model::Snapshot&
 }
 
 // The cautions that apply to a removal now, each with its warning.
-using CautionWarnings = std::map<Caution, std::string>;
+using CautionWarnings = std::map<plan::Caution, std::string>;
 
 // Adds `found` to `result`, with a guard for each caution that the approval does not cover.
-void check_cautions_were_shown(const CautionWarnings& found, const PlannedRemoval& removal,
+void check_cautions_were_shown(const CautionWarnings& found, const plan::PlannedRemoval& removal,
                                const RemovalTracker& removing, Recheck& result) {
   for (const auto& [caution, warning] : found) {
     result.cautions.insert(caution);
@@ -250,7 +253,7 @@ void check_cautions_were_shown(const CautionWarnings& found, const PlannedRemova
 
 }  // namespace
 
-void RemovalTracker::add_expected_removal(const PlannedRemoval& removal) {
+void RemovalTracker::add_expected_removal(const plan::PlannedRemoval& removal) {
   expected_removals_.insert(removal.subscription);
   order_.push_back(removal.subscription);
   shown_for_any_removal_.insert(removal.cautions.begin(), removal.cautions.end());
@@ -265,13 +268,13 @@ void RemovalTracker::cancel_removal(std::string_view subscription) {
   cached_freed_.clear();
 }
 
-bool RemovalTracker::was_shown(Caution caution, const PlannedRemoval& removal) const {
-  const Cautions& shown = is_joint_effect(caution) ? shown_for_any_removal_ : removal.cautions;
+bool RemovalTracker::was_shown(plan::Caution caution, const plan::PlannedRemoval& removal) const {
+  const plan::Cautions& shown = plan::is_joint_effect(caution) ? shown_for_any_removal_ : removal.cautions;
   return shown.contains(caution);
 }
 
 const std::vector<model::ProtectionSet>& RemovalTracker::protections(
-    const Plan& plan, const model::Snapshot& snapshot, const std::shared_ptr<const model::TopicView>& partition) {
+    const plan::Plan& plan, const model::Snapshot& snapshot, const std::shared_ptr<const model::TopicView>& partition) {
   auto& known = cached_protections_[partition->name];
   if (known.view != partition || known.marks.all != snapshot.protection_marks.all) {
     const auto is_expected = [&](std::size_t i) { return expected_removals_.contains(partition->cursors[i].name); };
@@ -299,9 +302,9 @@ detector::FreedStorage RemovalTracker::freed_by(std::string_view subscription, c
   return found != known.by_subscription.end() ? found->second : detector::kUnknownSize;
 }
 
-GuardResults check_partition_list(const PlannedRemoval& removal, const LiveTopic& topic) {
+GuardResults check_partition_list(const plan::PlannedRemoval& removal, const LiveTopic& topic) {
   std::set<std::string_view> planned;
-  for (const PlannedCursor& cursor : removal.cursors) planned.insert(cursor.topic);
+  for (const plan::PlannedCursor& cursor : removal.cursors) planned.insert(cursor.topic);
   GuardResults guards;
   for (const auto& [name, partition] : topic.partitions()) {
     if (planned.contains(name) || topic.find(name, removal.subscription) == nullptr) continue;
@@ -310,12 +313,12 @@ GuardResults check_partition_list(const PlannedRemoval& removal, const LiveTopic
   return guards;
 }
 
-GuardResults check_unused_on_broker(const Plan& plan, const PlannedRemoval& removal, Cursors cursors,
+GuardResults check_unused_on_broker(const plan::Plan& plan, const plan::PlannedRemoval& removal, Cursors cursors,
                                     const LiveTopic& topic, const model::Snapshot& snapshot) {
   const TimeMs inactive_ms = last_accepted_activity_ms(plan, removal);
   const Duration plan_age{snapshot.at_ms - plan.created_ms};
   GuardResults guards;
-  for (const PlannedCursor& planned : cursors) {
+  for (const plan::PlannedCursor& planned : cursors) {
     const model::CursorView* cursor = topic.find(planned.topic, removal.subscription);
     if (cursor == nullptr) continue;
     const LiveTopic::Partition& partition = topic.partitions().at(planned.topic);
@@ -325,10 +328,10 @@ GuardResults check_unused_on_broker(const Plan& plan, const PlannedRemoval& remo
   return guards;
 }
 
-GuardResult check_unused_in_history(const Plan& plan, const PlannedRemoval& removal, Cursors cursors,
+GuardResult check_unused_in_history(const plan::Plan& plan, const plan::PlannedRemoval& removal, Cursors cursors,
                                     const RecordedActivity& history) {
   const TimeMs inactive_ms = last_accepted_activity_ms(plan, removal);
-  for (const PlannedCursor& planned : cursors) {
+  for (const plan::PlannedCursor& planned : cursors) {
     const OptionalTime used_ms = history.last_use_ms(planned.topic, removal.subscription);
     if (!is_after(used_ms, inactive_ms)) continue;
     const std::string reason =
@@ -339,8 +342,8 @@ GuardResult check_unused_in_history(const Plan& plan, const PlannedRemoval& remo
   return GuardResult::safe();
 }
 
-Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, RemovalTracker& removing,
-                const Rules& rules) {
+Recheck recheck(const plan::Plan& plan, const plan::PlannedRemoval& removal, const LiveTopic& topic,
+                RemovalTracker& removing, const Rules& rules) {
   Recheck result = recheck_partitions(plan, removal, removal.cursors, topic, removing, rules);
   GuardResults guards = check_partition_list(removal, topic);
   guards.insert(guards.begin(), check_overrides(plan, removal, rules.overrides));
@@ -351,8 +354,8 @@ Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic
   return result;
 }
 
-Recheck recheck_partitions(const Plan& plan, const PlannedRemoval& removal, Cursors cursors, const LiveTopic& topic,
-                           RemovalTracker& removing, const Rules& rules) {
+Recheck recheck_partitions(const plan::Plan& plan, const plan::PlannedRemoval& removal, Cursors cursors,
+                           const LiveTopic& topic, RemovalTracker& removing, const Rules& rules) {
   const auto snapshot = topic.snapshot();
   Recheck result;
   GuardResults& guards = result.guards;
@@ -365,7 +368,7 @@ Recheck recheck_partitions(const Plan& plan, const PlannedRemoval& removal, Curs
   // The plan may have been written with other origins than those of today's silences.
   const std::set<std::string> groups{removal.group,
                                      rules.origins.infer_origin(removal.subscription, removal.topic).group};
-  for (const PlannedCursor& planned : cursors) {
+  for (const plan::PlannedCursor& planned : cursors) {
     const model::CursorView* cursor = topic.find(planned.topic, removal.subscription);
     if (cursor == nullptr) continue;
     const LiveTopic::Partition& partition = topic.partitions().at(planned.topic);
@@ -373,31 +376,33 @@ Recheck recheck_partitions(const Plan& plan, const PlannedRemoval& removal, Curs
     const model::TopicView& view = *partition.view;
     if (partition.sample && !view.scalable) guards.push_back(check_positions_for_readers(view));
     for (const std::string& group : groups)
-      guards.push_back(unsafe_if_reason(silence_skip_reason(rules.silences, snapshot, view, *cursor, group)));
+      guards.push_back(unsafe_if_reason(plan::silence_skip_reason(rules.silences, snapshot, view, *cursor, group)));
 
     const auto cursor_index = static_cast<std::size_t>(cursor - view.cursors.data());
     const model::ProtectionSet& found = removing.protections(plan, snapshot, partition.view)[cursor_index];
     protections.insert(found.begin(), found.end());
 
-    if (const std::optional<TopicDeletionPrediction> emptied =
-            predict_topic_deletion(snapshot, view, removing.removed)) {
+    if (const std::optional<plan::TopicDeletionPrediction> emptied =
+            plan::predict_topic_deletion(snapshot, view, removing.removed)) {
       result.warnings.insert(emptied->warning);
-      for (const Caution caution : emptied->cautions()) cautions[caution] = emptied->warning;
+      for (const plan::Caution caution : emptied->cautions()) cautions[caution] = emptied->warning;
     }
     const bool has_offloaded_data = view.ledgers.sums().offloaded_bytes > 0;
     if (has_offloaded_data && removing.freed_by(removal.subscription, snapshot, partition.view).offloaded_bytes > 0)
-      cautions[Caution::kTieredStorage] = kTieredStorageRisk;
-    if (retention::is_geo_replicated(snapshot, view)) cautions[Caution::kGeoReplicated] = kGeoReplicatedRisk;
+      cautions[plan::Caution::kTieredStorage] = plan::kTieredStorageRisk;
+    if (retention::is_geo_replicated(snapshot, view))
+      cautions[plan::Caution::kGeoReplicated] = plan::kGeoReplicatedRisk;
     if (may_have_been_unloaded(plan, planned, partition, *cursor))
-      cautions[Caution::kUnloadedSincePlan] = kUnloadedSincePlanRisk;
-    if (has_shorter_retention(removal, snapshot, view)) cautions[Caution::kShorterRetention] = kShorterRetentionRisk;
+      cautions[plan::Caution::kUnloadedSincePlan] = plan::kUnloadedSincePlanRisk;
+    if (has_shorter_retention(removal, snapshot, view))
+      cautions[plan::Caution::kShorterRetention] = plan::kShorterRetentionRisk;
     if (has_unread_messages(planned, view, *cursor)) has_backlog = true;
     if (has_delayed_backlog(partition, *cursor)) has_delayed_messages = true;
   }
-  guards.push_back(unsafe_if_reason(protection_skip_reason(protections, plan.include)));
+  guards.push_back(unsafe_if_reason(plan::protection_skip_reason(protections, plan.include)));
   for (const model::Protection protection : protections) {
-    if (const std::optional<Caution> caution = caution_for_waiving(protection))
-      cautions[*caution] = waived_protection_risk(protection);
+    if (const std::optional<plan::Caution> caution = plan::caution_for_waiving(protection))
+      cautions[*caution] = plan::waived_protection_risk(protection);
   }
   check_cautions_were_shown(cautions, removal, removing, result);
   if (has_backlog && !removal.shows_backlog())
@@ -407,8 +412,8 @@ Recheck recheck_partitions(const Plan& plan, const PlannedRemoval& removal, Curs
         GuardResult::unsafe("it has delayed messages that the plan did not show; to remove it anyway, write a new plan "
                             "with --subscription, which will show them"));
   }
-  if (has_delayed_messages) result.warnings.emplace(kDelayedMessagesRisk);
-  if (removal.may_be_in_use) result.warnings.insert(in_use_warning(removal.subscription));
+  if (has_delayed_messages) result.warnings.emplace(plan::kDelayedMessagesRisk);
+  if (removal.may_be_in_use) result.warnings.insert(plan::in_use_warning(removal.subscription));
   return result;
 }
 

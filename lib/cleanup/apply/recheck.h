@@ -11,19 +11,19 @@
 #include "cleanup/apply/live_topic.h"
 #include "cleanup/apply/rules.h"
 #include "cleanup/guard.h"
-#include "cleanup/plan.h"
 #include "detector/storage/freed_storage.h"
+#include "plan/plan.h"
 
 namespace tidemark::cleanup {
 
 // Some or all of the partitions of one planned removal.
-using Cursors = std::span<const PlannedCursor>;
+using Cursors = std::span<const plan::PlannedCursor>;
 
 // The result of repeating the safety checks just before a removal.
 struct Recheck {
   GuardResults guards;
   std::set<std::string> warnings;  // risks and side effects of the removal, given the topic's current state
-  Cautions cautions;               // all that apply now, whether or not the approval covers them
+  plan::Cautions cautions;         // all that apply now, whether or not the approval covers them
 };
 
 // Tracks which subscriptions of one topic a cleanup removes. The subscription names must outlive the tracker. Not
@@ -31,18 +31,18 @@ struct Recheck {
 class RemovalTracker {
  public:
   // Adds a subscription that is expected to be removed, after those that were added before.
-  void add_expected_removal(const PlannedRemoval& removal);
+  void add_expected_removal(const plan::PlannedRemoval& removal);
   // Undoes add_expected_removal() for a subscription that will not be removed.
   void cancel_removal(std::string_view subscription);
 
   // True if `caution` was shown for `removal`. A joint effect also counts if it was shown for another removal that was
   // passed to add_expected_removal().
-  bool was_shown(Caution caution, const PlannedRemoval& removal) const;
+  bool was_shown(plan::Caution caution, const plan::PlannedRemoval& removal) const;
 
   // Returns, for each of the partition's cursors, the reasons not to remove it, assuming that all subscriptions passed
   // to add_expected_removal() are removed. The result is cached, because a topic can have thousands of removals. It is
   // valid until the next call of any method.
-  const std::vector<model::ProtectionSet>& protections(const Plan& plan, const model::Snapshot& snapshot,
+  const std::vector<model::ProtectionSet>& protections(const plan::Plan& plan, const model::Snapshot& snapshot,
                                                        const std::shared_ptr<const model::TopicView>& partition);
   // Returns what an expected removal frees on the partition, after the expected removals before it. It is cached too.
   detector::FreedStorage freed_by(std::string_view subscription, const model::Snapshot& snapshot,
@@ -65,29 +65,29 @@ class RemovalTracker {
 
   std::set<std::string_view> expected_removals_;
   std::vector<std::string_view> order_;  // of add_expected_removal(), including cancelled removals
-  Cautions shown_for_any_removal_;
+  plan::Cautions shown_for_any_removal_;
   std::map<std::string, CachedProtections> cached_protections_;  // by partition
   std::map<std::string, CachedFreed> cached_freed_;              // by partition
 };
 
 // The part of recheck() that looks for the subscription on partitions that the plan lacks. Returns a guard for each.
-GuardResults check_partition_list(const PlannedRemoval& removal, const LiveTopic& topic);
+GuardResults check_partition_list(const plan::PlannedRemoval& removal, const LiveTopic& topic);
 // The part of recheck() that looks for a use since the plan in the brokers' responses. Returns one guard for each of
 // `cursors` that still exists. `snapshot` is that of `topic`.
-GuardResults check_unused_on_broker(const Plan& plan, const PlannedRemoval& removal, Cursors cursors,
+GuardResults check_unused_on_broker(const plan::Plan& plan, const plan::PlannedRemoval& removal, Cursors cursors,
                                     const LiveTopic& topic, const model::Snapshot& snapshot);
 // The part of recheck() that looks for such a use in the daemon's history.
-GuardResult check_unused_in_history(const Plan& plan, const PlannedRemoval& removal, Cursors cursors,
+GuardResult check_unused_in_history(const plan::Plan& plan, const plan::PlannedRemoval& removal, Cursors cursors,
                                     const RecordedActivity& history);
 
 // Checks on every partition that a planned removal is still safe, and that its approval still covers it. It does not
 // measure the inactivity again, because loading a topic resets the broker's timestamps. If detect.overrides now
 // requires a longer inactivity, the age in the plan must satisfy it. Sends no requests.
-Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, RemovalTracker& removing,
-                const Rules& rules);
+Recheck recheck(const plan::Plan& plan, const plan::PlannedRemoval& removal, const LiveTopic& topic,
+                RemovalTracker& removing, const Rules& rules);
 
 // Repeats the checks of recheck() whose results can change when the partitions of `cursors` are read again.
-Recheck recheck_partitions(const Plan& plan, const PlannedRemoval& removal, Cursors cursors, const LiveTopic& topic,
-                           RemovalTracker& removing, const Rules& rules);
+Recheck recheck_partitions(const plan::Plan& plan, const plan::PlannedRemoval& removal, Cursors cursors,
+                           const LiveTopic& topic, RemovalTracker& removing, const Rules& rules);
 
 }  // namespace tidemark::cleanup

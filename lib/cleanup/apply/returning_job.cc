@@ -9,9 +9,9 @@
 #include "base/time.h"
 #include "base/units.h"
 #include "cleanup/guard.h"
-#include "cleanup/plan.h"
 #include "detector/thresholds.h"
 #include "model/name_glob.h"
+#include "plan/plan.h"
 
 namespace tidemark::cleanup {
 namespace {
@@ -28,7 +28,7 @@ Duration known_pause(const NamesakeUse& use, TimeMs run_ms, bool is_recent_run) 
 
 }  // namespace
 
-GuardResult check_has_not_returned(TimeMs plan_ms, const PlannedRemoval& removal, const NamesakeUse& use) {
+GuardResult check_has_not_returned(TimeMs plan_ms, const plan::PlannedRemoval& removal, const NamesakeUse& use) {
   constexpr Duration kMaxLongPause = std::chrono::days{2};
   constexpr Duration kRecentRun = std::chrono::days{1};
   const Duration long_pause = std::min(Duration{plan_ms - removal.inactive_since_ms} / 2, kMaxLongPause);

@@ -6,8 +6,8 @@
 
 #include "base/time.h"
 #include "cleanup/guard.h"
-#include "cleanup/plan.h"
 #include "history/cursor/observation.h"
+#include "plan/plan.h"
 
 namespace tidemark::cleanup {
 
@@ -28,6 +28,6 @@ struct NamesakeUse {
 // pause. A pause is long if it exceeds two days, or half of the inactivity of `removal`. The evidence is a backlog from
 // before the pause, or the daemon's history. A job that has caught up leaves neither without a daemon, so the result is
 // then unknown for a consumer that has connected since the plan, or has left within the hour before the plan.
-GuardResult check_has_not_returned(TimeMs plan_ms, const PlannedRemoval& removal, const NamesakeUse& use);
+GuardResult check_has_not_returned(TimeMs plan_ms, const plan::PlannedRemoval& removal, const NamesakeUse& use);
 
 }  // namespace tidemark::cleanup

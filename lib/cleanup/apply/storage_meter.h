@@ -5,8 +5,8 @@
 #include <string>
 
 #include "cleanup/apply/cluster_reader.h"
-#include "cleanup/plan.h"
 #include "model/snapshot.h"
+#include "plan/plan.h"
 
 namespace tidemark::cleanup {
 

@@ -28,8 +28,8 @@ Error unreadable(std::string_view partition, const Error& cause) {
 
 }  // namespace
 
-UnplannedNamesakes::UnplannedNamesakes(const Plan& plan) : plan_(&plan) {
-  for (const PlannedRemoval* member : plan.all_members()) {
+UnplannedNamesakes::UnplannedNamesakes(const plan::Plan& plan) : plan_(&plan) {
+  for (const plan::PlannedRemoval* member : plan.all_members()) {
     Namespace& ns = namespaces_[two_part_namespace_of(member->topic)];
     if (ns.names[member->subscription].planned_topics.insert(member->topic).second)
       ++ns.name_count_by_topic[member->topic];
@@ -54,9 +54,9 @@ void UnplannedNamesakes::expire() {
   }
 }
 
-void UnplannedNamesakes::read(ClusterReader& cluster, const Removals& removals, bool may_load,
+void UnplannedNamesakes::read(ClusterReader& cluster, const plan::Removals& removals, bool may_load,
                               const std::function<bool()>& may_continue) {
-  for (const PlannedRemoval* removal : removals) {
+  for (const plan::PlannedRemoval* removal : removals) {
     if (removal->may_be_in_use) continue;
     const std::string_view ns_name = two_part_namespace_of(removal->topic);
     Namespace& ns = namespaces_.at(ns_name);
@@ -153,7 +153,7 @@ void UnplannedNamesakes::observe(const model::TopicView& partition) {
   }
 }
 
-Result<GuardResult> UnplannedNamesakes::check(const PlannedRemoval& removal, const RecordedActivity& history) {
+Result<GuardResult> UnplannedNamesakes::check(const plan::PlannedRemoval& removal, const RecordedActivity& history) {
   // The user has accepted that the application of this subscription may be running.
   if (removal.may_be_in_use) return GuardResult::safe();
   Namespace& ns = namespaces_.at(two_part_namespace_of(removal.topic));

@@ -14,8 +14,8 @@
 #include "cleanup/apply/recorded_activity.h"
 #include "cleanup/apply/returning_job.h"
 #include "cleanup/guard.h"
-#include "cleanup/plan.h"
 #include "model/snapshot.h"
+#include "plan/plan.h"
 #include "pulsar/internal_info.h"
 
 namespace tidemark::cleanup {
@@ -24,11 +24,12 @@ namespace tidemark::cleanup {
 class UnplannedNamesakes {
  public:
   // `plan` must outlive this object, and its members must not move.
-  explicit UnplannedNamesakes(const Plan& plan);
+  explicit UnplannedNamesakes(const plan::Plan& plan);
 
   // Reads the namesakes of `removals` that were not read yet. Gives up once `may_continue` returns false. If
   // `may_load` is true, a topic whose metadata cannot be read is asked for its statistics instead.
-  void read(ClusterReader& cluster, const Removals& removals, bool may_load, const std::function<bool()>& may_continue);
+  void read(ClusterReader& cluster, const plan::Removals& removals, bool may_load,
+            const std::function<bool()>& may_continue);
   // Records what a read by the caller shows about the namesakes on one partition.
   void observe(const model::TopicView& partition);
   // Makes read() read everything again. A return that check() has found is not forgotten.
@@ -36,7 +37,7 @@ class UnplannedNamesakes {
 
   // Returns the guard that is safe unless a namesake may have just returned. Fails if a topic that may have one could
   // not be read. Sends no requests.
-  Result<GuardResult> check(const PlannedRemoval& removal, const RecordedActivity& history);
+  Result<GuardResult> check(const plan::PlannedRemoval& removal, const RecordedActivity& history);
 
  private:
   // One of the plan's subscription names in one namespace.
@@ -62,7 +63,7 @@ class UnplannedNamesakes {
   Result<void> read_consumers(ClusterReader& cluster, const std::string& partition, pulsar::InternalInfo stored);
   void read_namesakes_on(ClusterReader& cluster, Namespace& ns, const std::string& partition);
 
-  const Plan* plan_;
+  const plan::Plan* plan_;
   std::map<std::string_view, Namespace> namespaces_;
 };
 

@@ -13,8 +13,8 @@
 #include "advice/usage/backlogs.h"
 #include "advice/young_subscriptions.h"
 #include "base/units.h"
-#include "cleanup/group_text.h"
 #include "detector/naming/naming.h"
+#include "plan/group_text.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
 #include "report/text/table_layout.h"
@@ -64,7 +64,7 @@ TableRow full_row(const results::Group& group, TimeMs now) {
     if (group.topics > 1) row.notes.push_back(largest_topics_text(group));
   }
   row.names.emplace(row.names.begin(), group.name());
-  if (group.overlap) row.notes.push_back(cleanup::overlap_text(*group.overlap));
+  if (group.overlap) row.notes.push_back(plan::overlap_text(*group.overlap));
   return row;
 }
 
@@ -109,7 +109,7 @@ TableRow short_row(const results::Group& group) {
   if (worst.kept_by_retention) row.notes.emplace_back(kKeptByRetentionNote);
   const std::int64_t offloaded = std::max(group.pinned.offloaded.pinned, offloaded_or_zero(worst).pinned);
   if (offloaded > 0) row.notes.push_back("pins " + bytes_text(group.pinned.pinned_bytes, offloaded));
-  if (group.overlap && !frees_half_of_pinned_bytes(group)) row.notes.push_back(cleanup::overlap_text(*group.overlap));
+  if (group.overlap && !frees_half_of_pinned_bytes(group)) row.notes.push_back(plan::overlap_text(*group.overlap));
   return row;
 }
 

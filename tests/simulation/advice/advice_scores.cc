@@ -10,8 +10,8 @@
 #include "advice/advice.h"
 #include "advice/risk.h"
 #include "base/text.h"
-#include "cleanup/plan.h"
 #include "detector/evaluate.h"
+#include "plan/plan.h"
 #include "simulation/commands.h"
 #include "simulation/forecast/generator.h"
 #include "simulation/forecast/scores.h"
@@ -41,7 +41,7 @@ using Cursors = std::vector<std::pair<std::string, std::string>>;  // by partiti
 
 // Reads the options of one `tidemark plan` from `words`, and adds the cursors that it lists.
 void add_planned(const Scan& scan, std::istream& words, Cursors& cursors) {
-  cleanup::PlanOptions options;
+  plan::PlanOptions options;
   options.require_metadata = false;
   model::Selection& selection = options.selection;
   const auto next = [&words] {
@@ -58,7 +58,7 @@ void add_planned(const Scan& scan, std::istream& words, Cursors& cursors) {
     const std::string place = next();
     selection.members[std::ranges::count(place, '/') == 1 ? place : model::full_topic_name(place)].add(next());
   }
-  const auto plan = cleanup::make_plan(*scan.snapshot, scan.evaluation, options);
+  const auto plan = plan::make_plan(*scan.snapshot, scan.evaluation, options);
   for (const auto& group : plan.groups) {
     for (const auto& member : group.members) {
       for (const auto& cursor : member.cursors) cursors.emplace_back(cursor.topic, member.subscription);

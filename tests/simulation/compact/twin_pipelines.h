@@ -14,9 +14,9 @@
 #include <tuple>
 #include <vector>
 
-#include "cleanup/what_if.h"
 #include "detector/evaluate.h"
 #include "exporter/cluster_metrics.h"
+#include "plan/what_if.h"
 #include "poller/inventory/inventory.h"
 #include "report/json.h"
 #include "report/text/tables.h"
@@ -48,7 +48,7 @@ struct Pipeline {
     return fmt::to_string(fmt::join(lines, ""));
   }
   std::string what_if() const {
-    return cleanup::what_if_json(cleanup::what_if(snapshot, evaluation, std::chrono::minutes{5}));
+    return plan::what_if_json(plan::what_if(snapshot, evaluation, std::chrono::minutes{5}));
   }
   // The backlog and the load of a healthy subscription are those of its topic's last evaluation, so they are left out.
   // A reader has no history, so its age is 0 without a backlog and unknown with one.

@@ -13,6 +13,7 @@ namespace executor_test {
 
 using namespace tidemark;
 using namespace tidemark::cleanup;
+using namespace tidemark::plan;
 using namespace tidemark::testing;
 using namespace std::chrono_literals;
 using Names = std::vector<std::string>;
@@ -31,7 +32,7 @@ struct Run {
       cluster.steady_now += std::max(length, Duration{0});
       return true;
     };
-    options.report = [this](const PlannedRemoval& removal, const Outcome& outcome) {
+    options.report = [this](const plan::PlannedRemoval& removal, const Outcome& outcome) {
       outcomes.insert_or_assign(removal.subscription, outcome);
     };
   }
@@ -48,7 +49,7 @@ struct Run {
     for (const std::string& name : names) members().push_back(cluster.plan_removal(topic, name));
   }
 
-  std::vector<PlannedRemoval>& members() { return plan.groups.front().members; }
+  std::vector<plan::PlannedRemoval>& members() { return plan.groups.front().members; }
   FakeTopic& orders() { return cluster.topics.at(kOrders); }
   FakeTopic& partition(int number) { return cluster.topics.at(fmt::format("{}-partition-{}", kOrders, number)); }
 
@@ -101,7 +102,7 @@ struct Run {
   std::string audit_path = folder.path / "plan.yaml.audit.jsonl";
   FakeCluster cluster;
   ClusterReader reader{cluster};
-  Plan plan;
+  plan::Plan plan;
   Rules rules;
   ExecuteOptions options;
   WriteAccess write;
@@ -414,7 +415,7 @@ TEST_CASE("a load by the cleanup does not look like an unload, but a later unloa
 TEST_CASE("a scalable topic is read before each removal") {
   Run run;
   run.add_leaks({"a", "b", "c"}, /*partitions=*/0, kScalableOrders);
-  for (PlannedRemoval& member : run.members()) member.is_confirmed_without_inspection = true;
+  for (plan::PlannedRemoval& member : run.members()) member.is_confirmed_without_inspection = true;
   // The consumer connects after the read that confirms the first removal.
   run.options.sleep = [&](Duration /*length*/) {
     if (!run.cluster.removed.empty()) run.cluster.topics.at(kScalableOrders)["b"].consumers = 1;
@@ -526,7 +527,7 @@ TEST_CASE("a dry run reports a new caution, and a removal needs it confirmed") {
   const ExecuteSummary predicted = run.dry_run();
   CHECK(predicted.removed == 1);
   CHECK(predicted.with_unseen_caution == 1);
-  const Cautions shown = run.outcomes.at("gone").cautions;
+  const plan::Cautions shown = run.outcomes.at("gone").cautions;
 
   const ExecuteSummary unconfirmed = run.apply();
   CHECK(unconfirmed.skipped == 1);

@@ -177,8 +177,8 @@ FakeSubscription FakeCluster::abandoned(std::string name) const {
           .advanced_ms = ago(30 * kDay)};
 }
 
-cleanup::PlannedRemoval FakeCluster::plan_removal(const std::string& topic, const std::string& subscription) {
-  cleanup::PlannedRemoval removal;
+plan::PlannedRemoval FakeCluster::plan_removal(const std::string& topic, const std::string& subscription) {
+  plan::PlannedRemoval removal;
   removal.topic = topic;
   removal.subscription = subscription;
   removal.approved = true;
@@ -186,7 +186,7 @@ cleanup::PlannedRemoval FakeCluster::plan_removal(const std::string& topic, cons
   for (auto& [name, partition] : topics) {
     if (model::without_partition(name) != topic || !partition.has(subscription)) continue;
     const FakeSubscription& one = partition[subscription];
-    cleanup::PlannedCursor& cursor = removal.cursors.emplace_back();
+    plan::PlannedCursor& cursor = removal.cursors.emplace_back();
     cursor.topic = name;
     cursor.topic_created_ms = partition.created_ms;
     cursor.backlog_entries = partition.backlog_entries(one);

@@ -71,7 +71,7 @@ class FakeCluster final : public cleanup::AdminApi {
   // Returns a subscription at 10:19 that was last used 30 days ago.
   FakeSubscription abandoned(std::string name) const;
   // Returns a plan entry that was written a day ago for the subscription as it is now, on all partitions of `topic`.
-  cleanup::PlannedRemoval plan_removal(const std::string& topic, const std::string& subscription);
+  plan::PlannedRemoval plan_removal(const std::string& topic, const std::string& subscription);
 
   // Replaces the response to each GET request whose path, without its query, ends in `suffix`.
   void respond(const std::string& suffix, std::string body);

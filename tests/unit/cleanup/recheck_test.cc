@@ -12,6 +12,7 @@ namespace recheck_test {
 
 using namespace tidemark;
 using namespace tidemark::cleanup;
+using namespace tidemark::plan;
 using namespace tidemark::testing;
 using model::Position;
 
@@ -36,7 +37,9 @@ struct Scene {
 
   FakeTopic& topic() { return cluster.topics.at(changed_name); }
   FakeSubscription& gone() { return topic()["gone"]; }
-  PlannedCursor& planned() { return *std::ranges::find(removal.cursors, changed_name, &PlannedCursor::topic); }
+  plan::PlannedCursor& planned() {
+    return *std::ranges::find(removal.cursors, changed_name, &plan::PlannedCursor::topic);
+  }
   TimeMs ago(TimeMs age_ms) const { return cluster.ago(age_ms); }
 
   // Makes the plan show the cluster as it is now.
@@ -146,8 +149,8 @@ struct Scene {
   Duration ahead;
   FakeCluster cluster;
   std::string changed_name;
-  Plan plan;
-  PlannedRemoval removal;
+  plan::Plan plan;
+  plan::PlannedRemoval removal;
   RemovalTracker tracker;
   std::vector<detector::SilenceRule> silences;
   config::Overrides overrides;
@@ -318,26 +321,26 @@ const std::vector<Row> kChangesToWhatWasShown{
      .removed = [](Scene& s) { s.topic()["live"].consumers = 0; }},
     {.name = "it has become the last subscription", .reason = "not cover this risk: The topic loses its last subscription",
      .both = [](Scene& s) { s.remove_live(); s.cluster.configuration["brokerDeleteInactiveTopicsEnabled"] = "false"; },
-     .removed = [](Scene& s) { s.removal.cautions = {Caution::kLastSubscription}; }},
+     .removed = [](Scene& s) { s.removal.cautions = {plan::Caution::kLastSubscription}; }},
     {.name = "the broker would now delete the topic", .reason = "will delete the topic",
-     .both = [](Scene& s) { s.remove_live(); s.removal.cautions = {Caution::kLastSubscription}; },
-     .removed = [](Scene& s) { s.removal.cautions.insert(Caution::kTopicDeletion); }},
+     .both = [](Scene& s) { s.remove_live(); s.removal.cautions = {plan::Caution::kLastSubscription}; },
+     .removed = [](Scene& s) { s.removal.cautions.insert(plan::Caution::kTopicDeletion); }},
     {.name = "the backlog was offloaded", .reason = "tiered storage",
      .both = [](Scene& s) { s.topic().ledgers[0].offloaded = true; },
-     .removed = [](Scene& s) { s.removal.cautions = {Caution::kTieredStorage}; }},
+     .removed = [](Scene& s) { s.removal.cautions = {plan::Caution::kTieredStorage}; }},
     {.name = "no other subscription keeps the offloaded ledger", .reason = "tiered storage",
      .both = [](Scene& s) { s.topic().ledgers[0].offloaded = true; },
      .skipped = [](Scene& s) { s.topic()["live"].mark_delete = Position{11, 0}; },
      .removed = [](Scene& s) { s.topic()["live"].mark_delete = Position{10, 0}; }},
     {.name = "the topic has become geo-replicated", .reason = "geo-replicated",
      .both = [](Scene& s) { s.cluster.respond("/namespaces/acme/shop", R"({"replication_clusters":["fake","peer"]})"); },
-     .removed = [](Scene& s) { s.removal.cautions = {Caution::kGeoReplicated}; }},
+     .removed = [](Scene& s) { s.removal.cautions = {plan::Caution::kGeoReplicated}; }},
     {.name = "the topic was loaded again", .reason = "may have been unloaded",
      .skipped = [](Scene& s) { s.topic().loaded_ms = s.ago(kDay - 1); },
      .removed = [](Scene& s) { s.planned().position_ms = s.topic().loaded_ms = s.ago(kDay - 1); }},
     {.name = "the topic was loaded again, and nobody confirmed that", .reason = "may have been unloaded",
      .both = [](Scene& s) { s.topic().loaded_ms = s.ago(kHour); },
-     .removed = [](Scene& s) { s.removal.cautions = {Caution::kUnloadedSincePlan}; }},
+     .removed = [](Scene& s) { s.removal.cautions = {plan::Caution::kUnloadedSincePlan}; }},
     {.name = "an unloaded topic was loaded and unloaded again", .reason = "may have been unloaded",
      .both = [](Scene& s) { s.topic().is_unloaded = true; s.plan_again(); },
      .skipped = [](Scene& s) { s.topic().loaded_ms = s.ago(kHour); }},
@@ -357,10 +360,10 @@ const std::vector<Row> kChangesToWhatWasShown{
      .removed = [](Scene& s) { s.set_retention(-1, -1); }},
     {.name = "--include waives a dead letter that the plan did not show", .reason = "not cover this risk: Included on request",
      .both = [](Scene& s) { s.set_message_header("X-Pulsar-PROPERTY-REAL_TOPIC: t"); s.plan.include = {model::Protection::kDeadLetter}; },
-     .removed = [](Scene& s) { s.removal.cautions = {Caution::kDeadLetter}; }},
+     .removed = [](Scene& s) { s.removal.cautions = {plan::Caution::kDeadLetter}; }},
     {.name = "--include waives a replication that the plan did not show", .reason = "not cover this risk: Included on request",
      .both = [](Scene& s) { s.gone().is_replicated = true; s.plan.include = {model::Protection::kReplicated}; },
-     .removed = [](Scene& s) { s.removal.cautions = {Caution::kReplicated}; }},
+     .removed = [](Scene& s) { s.removal.cautions = {plan::Caution::kReplicated}; }},
 };
 
 const std::vector<Row> kReasonsToKeep{
@@ -505,9 +508,9 @@ TEST_CASE("recheck has reasons that depend on the kind of topic") {
 
 TEST_CASE("a warning about the topic covers all its removals, and one about a subscription covers only that one") {
   Scene scene;
-  PlannedRemoval other;
+  plan::PlannedRemoval other;
   other.subscription = "other";
-  other.cautions = {Caution::kLastSubscription, Caution::kTopicDeletion, Caution::kReplicated};
+  other.cautions = {plan::Caution::kLastSubscription, plan::Caution::kTopicDeletion, plan::Caution::kReplicated};
   scene.tracker.add_expected_removal(other);
   scene.tracker.cancel_removal(other.subscription);  // It is already gone.
   scene.remove_live();
@@ -522,7 +525,7 @@ TEST_CASE("a cancelled removal changes the protections of the others") {
   Scene scene;
   scene.topic().subscriptions.push_back(scene.cluster.abandoned("twin"));
   scene.add_reader({15, 0});
-  const PlannedRemoval twin = scene.cluster.plan_removal(kOrders, "twin");
+  const plan::PlannedRemoval twin = scene.cluster.plan_removal(kOrders, "twin");
   ClusterReader reader(scene.cluster);
   REQUIRE(reader.connect(scene.plan, {}).has_value());
   Result<LiveTopic> live = LiveTopic::read(reader, {&twin, &scene.removal});

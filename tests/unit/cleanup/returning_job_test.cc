@@ -73,7 +73,7 @@ TEST_CASE("a namesake outside the plan keeps a name only if it may have just ret
   };
   for (const Row& row : rows) {
     CAPTURE(row.story);
-    tidemark::cleanup::PlannedRemoval removal;
+    tidemark::plan::PlannedRemoval removal;
     removal.group = row.group;
     removal.inactive_since_ms = kPlan - 20 * kDay;
     CHECK(check_has_not_returned(kPlan, removal, row.use).safety == row.expected);

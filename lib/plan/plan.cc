@@ -1,4 +1,4 @@
-#include "cleanup/plan.h"
+#include "plan/plan.h"
 
 #include <fmt/format.h>
 
@@ -9,9 +9,6 @@
 #include "base/lookup.h"
 #include "base/text/display_text.h"
 #include "base/units.h"
-#include "cleanup/expiration_advice.h"
-#include "cleanup/plan_groups.h"
-#include "cleanup/risks.h"
 #include "detector/bookie/disks.h"
 #include "detector/cursor/recent_use.h"
 #include "detector/cursor/verdict.h"
@@ -22,11 +19,14 @@
 #include "model/names.h"
 #include "model/policies.h"
 #include "model/snapshot.h"
+#include "plan/expiration_advice.h"
+#include "plan/plan_groups.h"
+#include "plan/risks.h"
 #include "pulsar/retention/open_ledger.h"
 #include "pulsar/retention/pins.h"
 #include "pulsar/retention/protection.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 namespace {
 
 // A subscription that the plan lists or skips.
@@ -556,4 +556,4 @@ Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evalu
   return plan;
 }
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

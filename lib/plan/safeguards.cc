@@ -1,4 +1,4 @@
-#include "cleanup/safeguards.h"
+#include "plan/safeguards.h"
 
 #include <fmt/format.h>
 
@@ -11,7 +11,7 @@
 #include "model/policies.h"
 #include "model/snapshot.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 
 Result<void> add_waived_protections(std::string_view name, model::ProtectionSet& included) {
   bool is_known = false;
@@ -152,4 +152,4 @@ std::string in_use_warning(std::string_view subscription) {
                      subscription);
 }
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

@@ -1,15 +1,15 @@
-#include "cleanup/expiration_advice.h"
+#include "plan/expiration_advice.h"
 
 #include <fmt/format.h>
 
 #include <map>
 
 #include "base/text/display_text.h"
-#include "cleanup/safeguards.h"
 #include "detector/cursor/expiration.h"
 #include "model/policies.h"
+#include "plan/safeguards.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 namespace {
 
 // Pulsar derives a namespace such as "a/b/c" from a topic name with an extra slash. It cannot have policies.
@@ -68,4 +68,4 @@ std::string expiration_advice(const std::string& ns, const model::Snapshot& snap
       formats::quote_for_shell(ns));
 }
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

@@ -1,4 +1,4 @@
-#include "cleanup/group_text.h"
+#include "plan/group_text.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -9,7 +9,7 @@
 #include "base/units.h"
 #include "model/names.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 
 std::string overlap_text(const results::Overlap& overlap) {
   // Shorten long names, because they are repeated for every group that shares the ledgers.
@@ -37,4 +37,4 @@ std::string reclaimable_cell(detector::FreedStorage freed) {
   return freed == detector::kUnknownSize ? "unknown" : to_text(freed);
 }
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

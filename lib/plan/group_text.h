@@ -10,7 +10,7 @@
 #include "detector/storage/freed_storage.h"
 #include "model/results/groups.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 
 // Names the other groups that pin the same ledgers, as in "Shares ledgers with debug. Removing them together frees 20.0
 // GB."
@@ -25,4 +25,4 @@ std::string topics_cell(const std::set<std::string_view>& topics);
 // Formats what a removal frees, more briefly than to_text().
 std::string reclaimable_cell(detector::FreedStorage freed);
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

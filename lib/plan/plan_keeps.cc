@@ -1,4 +1,4 @@
-#include "cleanup/plan_keeps.h"
+#include "plan/plan_keeps.h"
 
 #include <algorithm>
 #include <map>
@@ -7,7 +7,7 @@
 
 #include "model/names.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 namespace {
 
 // True if `entry` is known to be for a namesake in another cluster. Clusters often share a default name, and one
@@ -52,4 +52,4 @@ std::vector<PlanKeep> keeps_in(const Plan& plan) {
   return keeps;
 }
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

@@ -9,7 +9,7 @@
 
 #include "model/protection.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 
 enum class Caution : std::uint8_t {
   kLastSubscription,   // the topic loses its last subscription
@@ -35,4 +35,4 @@ bool is_joint_effect(Caution caution);
 // Returns the caution for removing a subscription although it has this protection, if there is one.
 std::optional<Caution> caution_for_waiving(model::Protection protection);
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

@@ -1,4 +1,4 @@
-#include "cleanup/risks.h"
+#include "plan/risks.h"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 #include "history/cursor/observation.h"
 #include "model/policies.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 
 std::string waived_protection_risk(model::Protection protection) {
   return fmt::format("Included on request, although {}.", descriptor_of(protection).reason);
@@ -28,4 +28,4 @@ bool may_never_have_acknowledged(const model::Snapshot& snapshot, const model::T
   return age_at_close <= model::max_ledger_open_time(snapshot.defaults);
 }
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

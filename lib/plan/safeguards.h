@@ -7,12 +7,12 @@
 #include <string>
 #include <string_view>
 
-#include "cleanup/caution.h"
 #include "detector/naming/silences.h"
 #include "model/protection.h"
 #include "model/snapshot.h"
+#include "plan/caution.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 
 // Parses a value of `plan --include`, and adds the protections that it waives to `included`. The value is a kind, such
 // as "dead-letter", or the name of one protection. Returns kConfig if it is unknown or cannot be waived.
@@ -75,4 +75,4 @@ std::string uninspected_messages_warning(std::string_view obstacle);
 
 inline constexpr std::string_view kDelayedMessagesRisk = "The backlog has delayed messages that are not yet due.";
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

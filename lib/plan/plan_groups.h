@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "cleanup/plan.h"
+#include "plan/plan.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 
 // How well a subscription is known to be no longer in use, strongest first.
 enum class EvidenceStrength : std::uint8_t { kInactive, kSuspect, kSelectedByName, kMayBeInUse };
@@ -52,4 +52,4 @@ std::string describe_inactivity(std::span<const PlannedRemoval> members, TimeMs 
 // Says how old the members' backlogs are, as in "at least 11d". Returns an empty string if no age is known.
 std::string describe_backlog_ages(std::span<const PlannedRemoval> members);
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

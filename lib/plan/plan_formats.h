@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "base/result.h"
-#include "cleanup/plan.h"
+#include "plan/plan.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 
 // Returns the plan's summary as unescaped sentences: the outcome of the removal, any delayed messages, and why a
 // bookie cannot be compacted.
@@ -30,4 +30,4 @@ bool looks_like_plan(std::string_view bytes);
 // truncated, has an unknown, repeated or missing key, or lists a subscription in two groups or also under `skipped`.
 Result<Plan> parse_plan(const std::string& text, const std::string& file);
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

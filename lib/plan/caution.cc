@@ -1,9 +1,9 @@
-#include "cleanup/caution.h"
+#include "plan/caution.h"
 
 #include <algorithm>
 #include <array>
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 namespace {
 
 struct CautionDescriptor {
@@ -42,4 +42,4 @@ std::optional<Caution> caution_for_waiving(model::Protection protection) {
   return std::nullopt;
 }
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

@@ -4,12 +4,12 @@
 #include <span>
 #include <string>
 
-#include "cleanup/plan.h"
 #include "detector/naming/silences.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
+#include "plan/plan.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 
 // Sets `suggests_expiration` of each group with generated names whose namespace is known to have no expiration time,
 // and is not known to have a subscription that must stay. A plan can be partial or days old, so that justifies only a
@@ -25,4 +25,4 @@ std::string expiration_advice(const std::string& ns, const model::Snapshot& snap
                               const results::Evaluation& evaluation, const detector::Silences& silences,
                               const PlanOptions& options);
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

@@ -1,13 +1,13 @@
-#include "cleanup/plan.h"
+#include "plan/plan.h"
 
 #include <algorithm>
 #include <cmath>
 
-#include "cleanup/expiration_advice.h"
-#include "cleanup/plan_formats.h"
-#include "cleanup/plan_groups.h"
-#include "cleanup/risks.h"
-#include "cleanup/safeguards.h"
+#include "plan/expiration_advice.h"
+#include "plan/plan_formats.h"
+#include "plan/plan_groups.h"
+#include "plan/risks.h"
+#include "plan/safeguards.h"
 #include "support/build_evaluation.h"
 #include "support/catch.h"
 #include "unit/builders/selectors.h"
@@ -16,7 +16,7 @@
 namespace plan_test {
 
 using namespace tidemark;
-using namespace tidemark::cleanup;
+using namespace tidemark::plan;
 using model::Protection;
 using model::State;
 
@@ -34,7 +34,7 @@ model::CursorVerdict leftover(const std::string& topic, const std::string& name,
 }
 
 struct Cluster {
-  PlanOptions options;
+  plan::PlanOptions options;
   testing::Poll snapshot;
   std::vector<model::CursorVerdict> verdicts;
   std::vector<model::Finding> findings;
@@ -64,10 +64,10 @@ struct Cluster {
     return *view;
   }
 
-  Plan plan() const {
+  plan::Plan plan() const {
     auto evaluation = testing::build_evaluation(verdicts, snapshot);
     evaluation.findings = findings;
-    return make_plan(snapshot.with_marks(), evaluation, options);
+    return plan::make_plan(snapshot.with_marks(), evaluation, options);
   }
 };
 
@@ -75,7 +75,7 @@ using Names = std::vector<std::string>;
 
 bool contains(const std::string& text, const std::string& part) { return text.find(part) != std::string::npos; }
 
-Names names_of(const Plan& plan) {
+Names names_of(const plan::Plan& plan) {
   std::vector<std::string> names;
   for (const auto* removal : plan.removals()) names.push_back(removal->subscription);
   return names;
@@ -122,7 +122,7 @@ TEST_CASE("the plan shows a risk for a group if removing any of its subscription
   }
   const auto plan = cluster.plan();
   CHECK(plan.groups.size() == 1);
-  CHECK(contains(plan_yaml(plan), risk));
+  CHECK(contains(plan::plan_yaml(plan), risk));
   CHECK(plan.frees().bytes == 300);
 }
 
@@ -130,7 +130,7 @@ TEST_CASE("a subscription with delayed messages is split from its group into a s
   Cluster cluster;
   add_abandoned_subscriptions(cluster, kPods);
   cluster.verdicts[2].has_delayed_messages = true;
-  const auto plan = parse_plan(plan_yaml(cluster.plan()), "plan").value();
+  const auto plan = plan::parse_plan(plan::plan_yaml(cluster.plan()), "plan").value();
   REQUIRE(plan.groups.size() == 2);
   for (const auto& group : plan.groups) {
     CHECK(group.name == (group.members.size() == 1 ? kPods[2] : "web-*"));
@@ -152,12 +152,12 @@ TEST_CASE("the plan estimates disk usage after a removal by dividing the freed b
     bookie.dir_usage_ratio["data"] = usage;
     bookie.capacity_bytes = 2000;
   }
-  const Plan plan = cluster.plan();
+  const plan::Plan plan = cluster.plan();
   CHECK(plan.outcome.freed == plan.frees());
   REQUIRE(plan.outcome.disks.size() == 2);
   CHECK(std::round(100 * plan.outcome.disks[0].usage_after) == 20);
   CHECK(std::round(100 * plan.outcome.disks[1].usage_after) == 40);
-  CHECK(plan_summary(plan).at(0).ends_with(outcome_sentence("Approving all", plan.outcome)));
+  CHECK(plan::plan_summary(plan).at(0).ends_with(outcome_sentence("Approving all", plan.outcome)));
 }
 
 TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
@@ -167,8 +167,8 @@ TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
   cluster.topic(kTopic, {leftover(kTopic, "gone", /*entry=*/3), live});
   const auto plan = cluster.plan();
   CHECK(plan.frees() == detector::kUnknownSize);
-  CHECK(contains(plan_yaml(plan), "frees_bytes: null"));
-  CHECK(contains(plan_yaml(plan), "would free an unknown number of bytes"));
+  CHECK(contains(plan::plan_yaml(plan), "frees_bytes: null"));
+  CHECK(contains(plan::plan_yaml(plan), "would free an unknown number of bytes"));
 }
 
 TEST_CASE("an abandoned subscription is skipped if it was protected earlier or its position is only a lower bound") {
@@ -256,10 +256,10 @@ TEST_CASE("the plan warns about a subscription that seems never to have acknowle
   Cluster cluster;
   auto& topic = cluster.topic(kTopic, {leftover(kTopic, "history", /*entry=*/3)});
   topic.cursors[0].created_ms = 500;
-  REQUIRE(contains(plan_yaml(cluster.plan()), std::string(kNeverAcknowledgedRisk)));
+  REQUIRE(contains(plan::plan_yaml(cluster.plan()), std::string(plan::kNeverAcknowledgedRisk)));
   SECTION("acknowledged since the load") { topic.cursors[0].mark_delete_advanced_ms = 600; }
   SECTION("older than its ledger") { topic.cursors[0].created_ms = -86400000; }
-  CHECK_FALSE(contains(plan_yaml(cluster.plan()), std::string(kNeverAcknowledgedRisk)));
+  CHECK_FALSE(contains(plan::plan_yaml(cluster.plan()), std::string(plan::kNeverAcknowledgedRisk)));
 }
 
 TEST_CASE("an unloaded topic is planned only after a lookup of its shadow topics") {
@@ -285,7 +285,7 @@ TEST_CASE("the plan skips a subscription on a geo-replicated topic if an unload 
   CHECK(cluster.plan().groups.empty());
   SECTION("a consumer connected since the load") { topic.cursors[0].flow_ms = 3000; }
   SECTION("created since the load") { topic.cursors[0].created_ms = 3000; }
-  SECTION("included") { REQUIRE(add_waived_protections("replicated", cluster.options.include).has_value()); }
+  SECTION("included") { REQUIRE(plan::add_waived_protections("replicated", cluster.options.include).has_value()); }
   CHECK(names_of(cluster.plan()) == Names{"billing"});
 }
 
@@ -307,7 +307,7 @@ TEST_CASE("--include replicated does not plan a subscription that is also silenc
   auto& topic = cluster.topic(kTopic, {verdict});
   topic.cursors[0].replicated = true;
   cluster.options.include = {Protection::kReplicated};
-  CHECK(contains(plan_yaml(cluster.plan()), "Included on request, although the subscription is replicated"));
+  CHECK(contains(plan::plan_yaml(cluster.plan()), "Included on request, although the subscription is replicated"));
   SECTION("shadow topic") { topic.shadow_source = "acme/orders/source"; }
   SECTION("dead letters") { topic.dead_letter_producer = true; }
   SECTION("silence") { cluster.verdicts[0].silence = model::Silence{.reason = "audit"}; }
@@ -317,7 +317,7 @@ TEST_CASE("--include replicated does not plan a subscription that is also silenc
 TEST_CASE("the plan says whether the broker deletes a topic that loses its last subscription") {
   Cluster cluster;
   cluster.topic(kTopic, {leftover(kTopic, "gone", /*entry=*/1)});
-  const auto says = [&](const char* text) { return contains(plan_yaml(cluster.plan()), text); };
+  const auto says = [&](const char* text) { return contains(plan::plan_yaml(cluster.plan()), text); };
   CHECK(says("loses its last subscription. The broker may delete"));
   cluster.snapshot.defaults.inactive_topics = {.deletes = true, .when_caught_up = false};
   CHECK(says("will delete the topic"));
@@ -338,7 +338,7 @@ TEST_CASE("a topic that is deleted once caught up is at risk only if the removal
   const auto is_at_risk = [&](std::int64_t kept_backlog) {
     topic.cursors[0].backlog_entries = 28;
     topic.cursors[1].backlog_entries = kept_backlog;
-    return predict_topic_deletion(cluster.snapshot, topic, {"gone"}).has_value();
+    return plan::predict_topic_deletion(cluster.snapshot, topic, {"gone"}).has_value();
   };
   CHECK(is_at_risk(/*kept_backlog=*/0));
   CHECK_FALSE(is_at_risk(/*kept_backlog=*/28));
@@ -351,9 +351,9 @@ TEST_CASE("data in tiered storage is reported separately") {
   ledgers[0].offloaded = true;
   topic.ledgers = model::Ledgers(ledgers);
   const auto plan = cluster.plan();
-  CHECK(contains(plan_json(plan), R"("frees_bytes":300,"frees_bookie_bytes":200,"frees_offloaded_bytes":100)"));
-  CHECK(contains(plan_yaml(plan), "deletes data from tiered storage."));
-  CHECK(parse_plan(plan_yaml(plan), "plan").value().frees() ==
+  CHECK(contains(plan::plan_json(plan), R"("frees_bytes":300,"frees_bookie_bytes":200,"frees_offloaded_bytes":100)"));
+  CHECK(contains(plan::plan_yaml(plan), "deletes data from tiered storage."));
+  CHECK(plan::parse_plan(plan::plan_yaml(plan), "plan").value().frees() ==
         detector::FreedStorage{.bytes = 300, .offloaded_bytes = 100, .known = true});
 }
 
@@ -371,19 +371,19 @@ TEST_CASE("untrusted text cannot add lines to a plan, and names survive a round 
   finding.rule = model::RuleId::kStaleTopicMetadata;
   finding.summary = evil;
   const auto plan = cluster.plan();
-  CHECK(contains(plan_yaml(plan), "\n# Stale topic metadata, not fixed by this plan"));
-  CHECK_FALSE(contains(plan_yaml(plan), "\ninjected"));
-  CHECK_FALSE(contains(plan_yaml(plan), "\r"));
-  CHECK(names_of(parse_plan(plan_yaml(plan), "plan").value()) == Names{evil});
+  CHECK(contains(plan::plan_yaml(plan), "\n# Stale topic metadata, not fixed by this plan"));
+  CHECK_FALSE(contains(plan::plan_yaml(plan), "\ninjected"));
+  CHECK_FALSE(contains(plan::plan_yaml(plan), "\r"));
+  CHECK(names_of(plan::parse_plan(plan::plan_yaml(plan), "plan").value()) == Names{evil});
 }
 
 TEST_CASE("a plan that is cut off at any byte is rejected") {
   Cluster cluster;
   cluster.topic(kTopic, {leftover(kTopic, "gone", /*entry=*/1)});
-  const auto text = plan_yaml(cluster.plan());
-  REQUIRE(parse_plan(text, "plan").has_value());
+  const auto text = plan::plan_yaml(cluster.plan());
+  REQUIRE(plan::parse_plan(text, "plan").has_value());
   for (std::size_t size = 0; size + 1 < text.size(); ++size)
-    CHECK(parse_plan(text.substr(0, size), "plan").has_error());
+    CHECK(plan::parse_plan(text.substr(0, size), "plan").has_error());
 }
 
 TEST_CASE("expiration_advice suggests an expiration time only if no subscription may have to stay") {
@@ -394,8 +394,9 @@ TEST_CASE("expiration_advice suggests an expiration time only if no subscription
   live.connection = model::Connection::kConnected;
   detector::Silences silences;
   const auto advice = [&] {
-    return expiration_advice("acme/orders", cluster.snapshot,
-                             testing::build_evaluation(cluster.verdicts, cluster.snapshot), silences, cluster.options);
+    return plan::expiration_advice("acme/orders", cluster.snapshot,
+                                   testing::build_evaluation(cluster.verdicts, cluster.snapshot), silences,
+                                   cluster.options);
   };
   CHECK(contains(advice(), "-t MINUTES acme/orders\n"));
   SECTION("periodic") { live.longest_pause_ms = Duration{std::chrono::days{7}}.count(); }
@@ -417,7 +418,7 @@ TEST_CASE("the open ledger is freed after its rollover, unless another cursor or
       {{.id = 1, .entries = 10, .bytes = 100, .closed_ms = 1000}, {.id = 4, .entries = 10, .bytes = 5000}});
   model::CursorView& other_cursor = topic.cursors.back();
   const auto freed_text = [&] {
-    const Plan plan = cluster.plan();
+    const plan::Plan plan = cluster.plan();
     REQUIRE(plan.groups.size() == 1);
     CHECK(plan.groups.front().frees.after_rollover_bytes == plan.frees().after_rollover_bytes);
     return to_text(plan.frees());
@@ -443,10 +444,10 @@ TEST_CASE("groups that free an open ledger only together say so") {
   Cluster cluster;
   model::TopicView& topic = cluster.topic(kTopic, {leftover(kTopic, "one", 3), leftover(kTopic, "two", 3)});
   topic.ledgers = model::Ledgers({{.id = 1, .entries = 10, .bytes = 5000}});
-  const Plan plan = cluster.plan();
+  const plan::Plan plan = cluster.plan();
   CHECK(to_text(plan.frees()) == "5.0 kB after the next ledger rollover");
   REQUIRE(plan.groups.size() == 2);
-  for (const PlannedGroup& group : plan.groups) {
+  for (const plan::PlannedGroup& group : plan.groups) {
     CHECK(group.frees.after_rollover_bytes == 0);
     CHECK(group.overlap == "Shares an open ledger with other groups, which must be removed too.");
   }

@@ -1,4 +1,4 @@
-#include "cleanup/what_if.h"
+#include "plan/what_if.h"
 
 #include <fmt/format.h>
 
@@ -13,7 +13,7 @@
 #include "base/units.h"
 #include "model/policies.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 namespace {
 
 // The JSON key under which the subscriptions with one Expiry value are listed.
@@ -180,4 +180,4 @@ std::string what_if_json(const ExpirationPreview& result) {
   });
 }
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

@@ -17,16 +17,16 @@
 #include "base/text/yaml_merge_key.h"
 #include "base/units.h"
 #include "base/url.h"
-#include "cleanup/plan_formats.h"
-#include "cleanup/plan_groups.h"
-#include "cleanup/plan_keeps.h"
-#include "cleanup/yaml_tree.h"
 #include "config/string_checks.h"
 #include "config/value_types.h"
 #include "model/name_glob.h"
 #include "model/names.h"
+#include "plan/plan_formats.h"
+#include "plan/plan_groups.h"
+#include "plan/plan_keeps.h"
+#include "plan/yaml_tree.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 namespace {
 
 using enum YamlValue::Kind;
@@ -362,4 +362,4 @@ Result<Plan> parse_plan(const std::string& text, const std::string& file) {
   }
 }
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "cleanup/plan.h"
+#include "plan/plan.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 
 // An entry of `kept`. Tidemark no longer writes that list.
 struct KeptEntry {
@@ -26,4 +26,4 @@ void apply_kept_list(const std::vector<KeptEntry>& entries, Plan& plan);
 // Returns all keeps of the plan, whether or not it lists or selects their subscriptions.
 std::vector<PlanKeep> keeps_in(const Plan& plan);
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

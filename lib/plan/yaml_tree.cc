@@ -1,4 +1,4 @@
-#include "cleanup/yaml_tree.h"
+#include "plan/yaml_tree.h"
 
 #include <yaml-cpp/depthguard.h>
 #include <yaml-cpp/eventhandler.h>
@@ -10,7 +10,7 @@
 #include <map>
 #include <utility>
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 namespace {
 
 class YamlTreeBuilder final : public YAML::EventHandler {
@@ -97,4 +97,4 @@ YamlValue parse_yaml(const std::string& text, const CursorTaker& take) {
   return builder.release();
 }
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

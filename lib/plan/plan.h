@@ -11,8 +11,6 @@
 #include <vector>
 
 #include "base/time.h"
-#include "cleanup/caution.h"
-#include "cleanup/safeguards.h"
 #include "config/settings.h"
 #include "detector/compaction/removal_outcome.h"
 #include "detector/naming/origin.h"
@@ -21,8 +19,10 @@
 #include "model/results/evaluation.h"
 #include "model/selection.h"
 #include "model/snapshot.h"
+#include "plan/caution.h"
+#include "plan/safeguards.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 
 // The decision about a group. A plan file can only approve it; a yes or no at the prompt lasts for one run.
 enum class Answer : std::uint8_t { kNone, kApproved, kDeclined };
@@ -236,4 +236,4 @@ std::string reconnect_wait_note(const model::Snapshot& snapshot, const results::
 // (see model::is_plannable()) that pass the safety checks.
 Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const PlanOptions& options);
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

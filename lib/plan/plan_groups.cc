@@ -1,4 +1,4 @@
-#include "cleanup/plan_groups.h"
+#include "plan/plan_groups.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -9,13 +9,13 @@
 #include <utility>
 
 #include "base/units.h"
-#include "cleanup/group_text.h"
 #include "detector/naming/naming.h"
 #include "detector/naming/origin.h"
 #include "model/name_glob.h"
 #include "model/results/groups.h"
+#include "plan/group_text.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 
 EvidenceStrength evidence_strength_of(const PlannedRemoval& removal) {
   if (removal.may_be_in_use) return EvidenceStrength::kMayBeInUse;
@@ -275,4 +275,4 @@ std::string describe_backlog_ages(std::span<const PlannedRemoval> members) {
   return fmt::format("at least {}{}", member_ages_text(ages), has_member_without_age ? " for some members" : "");
 }
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 
 // A compact replacement for YAML::Node. A YAML::Node takes about 700 bytes, and a large plan has a million values.
 struct YamlValue {
@@ -29,4 +29,4 @@ using CursorTaker = std::function<bool(const YamlValue&)>;
 // for aliases that are nested collections or expand to over 64 MiB. Thread-safe.
 YamlValue parse_yaml(const std::string& text, const CursorTaker& take = {});
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

@@ -7,7 +7,7 @@
 #include "model/protection.h"
 #include "model/snapshot.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 
 // A warning that applies to every group, so a plan or a review shows it only once.
 inline constexpr std::string_view kGeneralCaution =
@@ -48,4 +48,4 @@ std::string waived_protection_risk(model::Protection protection);
 bool may_never_have_acknowledged(const model::Snapshot& snapshot, const model::TopicView& topic,
                                  const model::CursorView& cursor);
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

@@ -1,13 +1,13 @@
-#include "cleanup/narrow_plan.h"
+#include "plan/narrow_plan.h"
 
 #include <algorithm>
 #include <iterator>
 #include <string>
 #include <vector>
 
-#include "cleanup/plan_groups.h"
+#include "plan/plan_groups.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 namespace {
 
 // A plan of 1.0.0 has only the list of each group's owners.
@@ -39,4 +39,4 @@ Result<void> narrow_plan(Plan& plan, const model::Selection& selection) {
   return Error{Errc::kConfig, "the plan lists no subscription that --owner, --tenant, --namespace and --topic select"};
 }
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

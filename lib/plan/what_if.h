@@ -15,7 +15,7 @@
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 
 using detector::Expiry;
 
@@ -64,4 +64,4 @@ ExpirationPreview what_if(const model::Snapshot& snapshot, const results::Evalua
 
 std::string what_if_json(const ExpirationPreview& result);
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

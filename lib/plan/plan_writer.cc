@@ -10,14 +10,14 @@
 #include "base/json/json_writer.h"
 #include "base/text/escape.h"
 #include "base/units.h"
-#include "cleanup/plan_formats.h"
-#include "cleanup/plan_groups.h"
-#include "cleanup/risks.h"
-#include "cleanup/safeguards.h"
 #include "config/value_types.h"
 #include "model/names.h"
+#include "plan/plan_formats.h"
+#include "plan/plan_groups.h"
+#include "plan/risks.h"
+#include "plan/safeguards.h"
 
-namespace tidemark::cleanup {
+namespace tidemark::plan {
 namespace {
 
 // Returns a double-quoted YAML string. Unlike yaml-cpp's emitter, this also escapes invisible and bidirectional
@@ -269,4 +269,4 @@ std::string plan_json(const Plan& plan) {
   });
 }
 
-}  // namespace tidemark::cleanup
+}  // namespace tidemark::plan

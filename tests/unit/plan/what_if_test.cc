@@ -1,4 +1,4 @@
-#include "cleanup/what_if.h"
+#include "plan/what_if.h"
 
 #include "daemon/tidemark/commands/what_if_text.h"
 #include "pulsar/retention/protection.h"
@@ -9,7 +9,7 @@
 namespace what_if_test {
 
 using namespace tidemark;
-using namespace tidemark::cleanup;
+using namespace tidemark::plan;
 using model::State;
 using report_samples::kDay;
 
@@ -66,7 +66,7 @@ struct Cluster {
   }
 
   // Completes the verdicts from the topics as detector::evaluate() does, and runs the simulation.
-  ExpirationPreview expire_after_days(std::int64_t days, std::size_t max_entries = SIZE_MAX) const {
+  plan::ExpirationPreview expire_after_days(std::int64_t days, std::size_t max_entries = SIZE_MAX) const {
     const auto marked = snapshot.with_marks();
     auto complete = verdicts;
     std::size_t next = 0;
@@ -77,16 +77,16 @@ struct Cluster {
         complete.at(next).expiration_protection = protections[i];
       }
     }
-    return what_if(marked, testing::build_evaluation(complete, snapshot), Duration{days * kDay}, max_entries);
+    return plan::what_if(marked, testing::build_evaluation(complete, snapshot), Duration{days * kDay}, max_entries);
   }
 };
 
-ExpiringSubscription only(const ExpirationPreview& result, Expiry expiry) {
+plan::ExpiringSubscription only(const plan::ExpirationPreview& result, Expiry expiry) {
   REQUIRE(result.subscriptions_by_expiry.at(expiry).size() == 1);
   return result.subscriptions_by_expiry.at(expiry)[0];
 }
 
-bool mentions(const ExpirationPreview& result, std::string_view text) {
+bool mentions(const plan::ExpirationPreview& result, std::string_view text) {
   return daemon::what_if_text(result, /*width=*/0).find(text) != std::string::npos;
 }
 
@@ -217,7 +217,7 @@ TEST_CASE("max_entries shortens the lists of the expiration preview but does not
   CHECK(list[0].frees.bytes == 119);
   list.resize(3);
   expected.omitted = 17;
-  CHECK(what_if_json(all.expire_after_days(10, /*max_entries=*/3)) == what_if_json(expected));
+  CHECK(plan::what_if_json(all.expire_after_days(10, /*max_entries=*/3)) == plan::what_if_json(expected));
 }
 
 TEST_CASE("the expiration preview escapes control characters in subscription names") {
