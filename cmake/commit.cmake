@@ -1,4 +1,4 @@
-# Writes the C++ source that defines kCommit. See daemon/shared/commit.h. The file changes only if the commit does.
+# Writes the C++ source that defines kCommit. See daemon/cli/commit.h. The file changes only if the commit does.
 # Usage: cmake -DSOURCE_DIR=DIR -DOUTPUT=FILE -P commit.cmake
 cmake_minimum_required(VERSION 3.25)
 
@@ -22,6 +22,6 @@ else()
   set(commit unknown)
 endif()
 file(CONFIGURE OUTPUT ${OUTPUT} CONTENT [[
-#include "daemon/shared/commit.h"
+#include "daemon/cli/commit.h"
 const char* const tidemark::daemon::kCommit = "@commit@";
 ]])

@@ -1,4 +1,4 @@
-# Writes the C++ source that defines ui_files(). See daemon/tidemark/web/ui_files.h.
+# Writes the C++ source that defines ui_files(). See lib/web/ui_files.h.
 # Usage: cmake -DFOLDER=DIR -DFILES=a;b -DCHART_JS=FILE -DREACT_JS=FILE -DREACT_DOM_JS=FILE -DOUTPUT=FILE -P embed_ui.cmake
 set(type.html "text/html; charset=utf-8")
 set(type.css "text/css; charset=utf-8")
@@ -16,7 +16,7 @@ function(embed name path)
   file(APPEND ${OUTPUT} "{\"${name}\", \"${type${extension}}\", {\"${escaped}\", ${size}}},\n")
 endfunction()
 
-file(WRITE ${OUTPUT} "#include \"daemon/tidemark/web/ui_files.h\"\nstatic constexpr tidemark::daemon::web::UiFile kFiles[] = {\n")
+file(WRITE ${OUTPUT} "#include \"web/ui_files.h\"\nstatic constexpr tidemark::web::UiFile kFiles[] = {\n")
 embed(chart.js ${CHART_JS})
 embed(react.js ${REACT_JS})
 embed(react-dom.js ${REACT_DOM_JS})
@@ -24,4 +24,4 @@ foreach(path ${FILES})
   cmake_path(RELATIVE_PATH path BASE_DIRECTORY ${FOLDER} OUTPUT_VARIABLE name)
   embed(${name} ${path})
 endforeach()
-file(APPEND ${OUTPUT} "};\nstd::span<const tidemark::daemon::web::UiFile> tidemark::daemon::web::ui_files() { return kFiles; }\n")
+file(APPEND ${OUTPUT} "};\nstd::span<const tidemark::web::UiFile> tidemark::web::ui_files() { return kFiles; }\n")

@@ -11,9 +11,9 @@
 #include "cleanup/guard.h"
 #include "daemon/cleanup/bookie_text.h"
 #include "daemon/cleanup/console.h"
-#include "daemon/shared/monitor/from_settings.h"
 #include "detector/compaction/removal_outcome.h"
 #include "detector/storage/freed_storage.h"
+#include "monitor/from_settings.h"
 #include "plan/plan.h"
 
 namespace tidemark::daemon {
@@ -59,7 +59,8 @@ Result<std::string> BookieSteps::describe(const plan::RemovalTotals& removal) {
 
 std::string BookieSteps::describe_removal() {
   std::string text = should_compact() ? "" : restart_advice(bookies_);
-  text += removal_warning(bookies_, *run_.session, make_curl_command(run_.settings->cluster), should_compact());
+  text +=
+      removal_warning(bookies_, *run_.session, monitor::make_curl_command(run_.settings->cluster), should_compact());
   text += reader_warning(bookies_);
   removal_guards_ = bookies_.removal_guards(run_.plan->reached_bookie_admin_api);
   is_removal_refused_ = !cleanup::decide(removal_guards_, {cleanup::BlindSpot::kBookies});

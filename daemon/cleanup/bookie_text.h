@@ -5,7 +5,7 @@
 #include <string>
 
 #include "cleanup/bookies/bookie_set.h"
-#include "daemon/shared/cli/admin_session.h"
+#include "daemon/cli/admin_session.h"
 
 namespace tidemark::daemon {
 

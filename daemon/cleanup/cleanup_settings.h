@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "base/result.h"
-#include "daemon/shared/cli/cluster_settings.h"
-#include "daemon/shared/cli/options.h"
+#include "daemon/cli/cluster_settings.h"
+#include "daemon/cli/options.h"
 #include "plan/plan.h"
 
 namespace tidemark::daemon {

@@ -5,7 +5,7 @@
 #include "base/result.h"
 #include "daemon/cleanup/cleanup_settings.h"
 #include "daemon/cleanup/rule_watcher.h"
-#include "daemon/shared/parser/cleanup_arguments.h"
+#include "daemon/cli/cleanup_arguments.h"
 #include "plan/plan.h"
 
 namespace tidemark::daemon {

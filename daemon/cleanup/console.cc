@@ -10,7 +10,7 @@
 #include "base/result.h"
 #include "base/text/escape.h"
 #include "base/units.h"
-#include "daemon/shared/cli/progress_line.h"
+#include "daemon/cli/progress_line.h"
 
 namespace tidemark::daemon {
 

@@ -8,8 +8,8 @@
 #include "base/result.h"
 #include "cleanup/apply/audit_log.h"
 #include "cleanup/keep_store.h"
-#include "daemon/shared/cli/admin_session.h"
-#include "daemon/shared/parser/cleanup_arguments.h"
+#include "daemon/cli/admin_session.h"
+#include "daemon/cli/cleanup_arguments.h"
 #include "model/selection.h"
 #include "plan/plan.h"
 

@@ -31,11 +31,11 @@
 #include "daemon/cleanup/removal_text.h"
 #include "daemon/cleanup/review.h"
 #include "daemon/cleanup/rule_watcher.h"
-#include "daemon/shared/cli/admin_session.h"
-#include "daemon/shared/cli/output.h"
-#include "daemon/shared/cli/progress_line.h"
-#include "daemon/shared/monitor/from_settings.h"
-#include "daemon/shared/parser/command_line.h"
+#include "daemon/cli/admin_session.h"
+#include "daemon/cli/command_line.h"
+#include "daemon/cli/output.h"
+#include "daemon/cli/progress_line.h"
+#include "monitor/from_settings.h"
 #include "plan/narrow_plan.h"
 
 namespace tidemark::daemon {

@@ -6,7 +6,7 @@
 #include <system_error>
 
 #include "base/units.h"
-#include "daemon/shared/cli/plan_bytes.h"
+#include "daemon/cli/plan_bytes.h"
 #include "plan/plan_formats.h"
 
 namespace tidemark::daemon {

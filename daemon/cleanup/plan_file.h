@@ -3,7 +3,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "daemon/shared/sources/file_stamp.h"
+#include "daemon/sources/file_stamp.h"
 #include "plan/plan.h"
 
 namespace tidemark::daemon {

@@ -7,7 +7,7 @@
 #include <cstdlib>
 
 #include "base/units.h"
-#include "daemon/shared/monitor/from_settings.h"
+#include "monitor/from_settings.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -85,7 +85,7 @@ Result<void> RuleWatcher::refresh() {
   find_sources();
   if (Result<void> read = reread_own_files(); !read) return read;
   ClusterSettings merged = sources_.add_rules_to(own_);
-  detector::Thresholds thresholds = thresholds_from_settings(merged.all);
+  detector::Thresholds thresholds = monitor::thresholds_from_settings(merged.all);
   Result<detector::OriginPatterns> origins = detector::OriginPatterns::compile(thresholds.origins);
   if (!origins) return origins.error();
   rules_.origins = std::move(*origins);

@@ -11,7 +11,7 @@
 #include "cleanup/apply/executor.h"
 #include "daemon/cleanup/cleanup_settings.h"
 #include "daemon/cleanup/plan_file.h"
-#include "daemon/shared/sources/source_reader.h"
+#include "daemon/sources/source_reader.h"
 
 namespace tidemark::daemon {
 

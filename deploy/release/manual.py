@@ -69,7 +69,7 @@ def read_command(launcher, words):
         blocks.pop(0)
     if "Options" not in sections:
         sys.exit(
-            f"manual.py: cannot parse the help text of {' '.join(words)}. See help_text() in daemon/shared/parser/command_line.cc."
+            f"manual.py: cannot parse the help text of {' '.join(words)}. See help_text() in daemon/cli/command_line.cc."
         )
     subcommands = [read_command(launcher, words + entry.names) for entry in sections.get("Commands", [])]
     return Command(words, " ".join(summary.split()), usage, sections, "\n\n".join(blocks), subcommands)

@@ -1,6 +1,7 @@
 #include "report/json.h"
 
 #include <memory>
+#include <ranges>
 #include <string_view>
 #include <variant>
 

@@ -228,4 +228,4 @@ def test_the_programs_share_code_only_through_the_shared_folder():
             if header.startswith("daemon/") and not header.startswith(allowed)
         }
     # One file parses both command lines, and calls the selected command of tidemark.
-    assert crossing == {("daemon/shared/parser/command_line.cc", "daemon/tidemark/commands/commands.h")}
+    assert crossing == {("daemon/cli/command_line.cc", "daemon/commands/commands.h")}

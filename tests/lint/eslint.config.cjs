@@ -2,7 +2,7 @@
 const js = require("@eslint/js");
 const globals = require("globals");
 
-const webUi = ["daemon/tidemark/web/ui/**"];
+const webUi = ["lib/web/ui/**"];
 
 module.exports = [
   js.configs.recommended,

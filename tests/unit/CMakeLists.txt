@@ -14,7 +14,7 @@ unit_test_program(base DEPS base config http pulsar sim LIBS tidemark_rapidjson
                   FOLDERS base config http pulsar sim)
 unit_test_program(detector DEPS advice detector model poller FOLDERS advice detector model)
 unit_test_program(poller DEPS detector history poller FOLDERS history poller)
-unit_test_program(output DEPS daemon LIBS tidemark_rapidjson FOLDERS cleanup daemon exporter plan report)
+unit_test_program(output DEPS daemon LIBS tidemark_rapidjson FOLDERS cleanup daemon exporter monitor plan report web)
 
 # Used by tests/integration/report.
 tidemark_test_program(report_samples SRCS report/print_samples.cc report/samples.cc DEPS exporter report)

@@ -79,7 +79,7 @@ class BacklogDivider {
     left_ -= retained;
     if (const CursorVerdict* next = lacks_consumer(slowest_) ? slowest_remaining_cursor() : nullptr) {
       const std::int64_t pinned = known_pinned_bytes(*next) - offloaded_or_zero(*next).pinned;
-      give(*next, std::min(bytes_left_without(lacks_consumer), pinned - retained));
+      give(*next, std::min(bytes_left_without(results::lacks_consumer), pinned - retained));
     }
     give(slowest_, left_);
   }

@@ -190,7 +190,7 @@ def test_ui_files_are_compressed_on_request(daemon):
 
 def test_ui_files_are_served_unchanged_with_a_strict_policy(daemon):
     types = {".html": "text/html", ".css": "text/css", ".js": "text/javascript", ".svg": "image/svg+xml"}
-    folder = ROOT / "daemon/tidemark/web/ui"
+    folder = ROOT / "lib/web/ui"
     files = {f"/ui/{file.relative_to(folder)}": file for file in folder.rglob("*.*")}
     for url, file in {"/": folder / "index.html", **files}.items():
         status, headers, body = daemon.request(url)

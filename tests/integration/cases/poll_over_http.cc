@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/log.h"
-#include "daemon/tidemark/server/service.h"
+#include "daemon/server/service.h"
 #include "http/client/client.h"
 #include "http/server/server.h"
 #include "http/spawn.h"
@@ -182,7 +182,7 @@ Result<std::string> poll_over_http(RecordedCluster& cluster, PollOptions polling
   std::unique_ptr<daemon::Service> service;
   daemon::ServiceOptions options;
   options.on_listening = [&](std::uint16_t port) { driver.listening(port); };
-  options.on_poll = [&](const std::string&, const daemon::PollResult&) { driver.poll_ended(*service); };
+  options.on_poll = [&](const std::string&, const monitor::PollResult&) { driver.poll_ended(*service); };
   options.pause = [&](Duration) { return driver.pause(); };
   service = std::make_unique<daemon::Service>(io, clock, std::move(*settings), std::move(options));
   if (auto started = service->start(); !started) return started.error();

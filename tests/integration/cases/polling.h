@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "daemon/shared/cli/options.h"
+#include "daemon/cli/options.h"
 #include "recorded_cluster.h"
 
 namespace tidemark::cases {

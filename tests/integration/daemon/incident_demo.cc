@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <string_view>
 
-#include "daemon/shared/parser/command_line.h"
-#include "daemon/tidemark/commands/commands.h"
+#include "daemon/cli/command_line.h"
+#include "daemon/commands/commands.h"
 #include "support/incident_scenarios.h"
 
 int main(int argc, char** argv) {

@@ -23,8 +23,8 @@
 #include <vector>
 
 #include "base/log.h"
-#include "daemon/shared/cli/options.h"
-#include "daemon/tidemark/server/service.h"
+#include "daemon/cli/options.h"
+#include "daemon/server/service.h"
 #include "exporter/process_stats.h"
 #include "report/json.h"
 #include "sim/http_front.h"
@@ -192,7 +192,7 @@ int run_daemon(TimeMs start, const daemon::ConfigArguments& arguments) {
   std::unique_ptr<daemon::Service> service;
   PollOutput output;
   auto cpu_before = cpu_us();
-  options.on_poll = [&](const std::string&, const daemon::PollResult& result) {
+  options.on_poll = [&](const std::string&, const monitor::PollResult& result) {
     output = {report::findings_stream(*result.evaluation, report::HealthyCursors::kInclude).rest(),
               result.snapshot->inspection_queue_length};
   };

@@ -1,4 +1,4 @@
-#include "daemon/tidemark/server/service.h"
+#include "daemon/server/service.h"
 
 #include <chrono>
 #include <optional>

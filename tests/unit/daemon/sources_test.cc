@@ -1,5 +1,5 @@
-#include "daemon/shared/sources/merge_history.h"
-#include "daemon/shared/sources/source.h"
+#include "daemon/sources/merge_history.h"
+#include "daemon/sources/source.h"
 #include "detector/compaction/full_disks.h"
 #include "pulsar/cluster_responses.h"
 #include "support/catch.h"

@@ -1,4 +1,4 @@
-#include "daemon/shared/cli/suspension_counter.h"
+#include "daemon/cli/suspension_counter.h"
 
 #include <csignal>
 #include <cstdint>

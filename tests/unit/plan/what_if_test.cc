@@ -1,6 +1,6 @@
 #include "plan/what_if.h"
 
-#include "daemon/tidemark/commands/what_if_text.h"
+#include "daemon/commands/what_if_text.h"
 #include "pulsar/retention/protection.h"
 #include "support/build_evaluation.h"
 #include "support/catch.h"

@@ -1,3 +1,0 @@
-#include "daemon/shared/parser/command_line.h"
-
-int main(int argc, char** argv) { return tidemark::daemon::run_command_line(argc, argv); }

@@ -1,0 +1,82 @@
+// GET /api/v1/subscription
+#include <algorithm>
+#include <vector>
+
+#include "report/explanation.h"
+#include "web/endpoints.h"
+#include "web/freed_alone.h"
+#include "web/json_values.h"
+
+namespace tidemark::web {
+namespace {
+
+void write_explanation(JsonWriter& json, const report::Explanation& explanation) {
+  json.object("explanation", [&] {
+    json.member("summary", explanation.summary);
+    json.values("evidence", explanation.details);
+    json.values("remedy", explanation.remedy);
+    json.values("commands", explanation.commands);
+    json.member("keep_command", or_null(explanation.keep.set));
+    json.values("end_keep_commands", explanation.keep.end);
+  });
+}
+
+bool has_withheld_fields(const std::shared_ptr<const model::ConsumerIdentity>& consumer) {
+  return consumer && consumer->has_withheld_fields;
+}
+
+void write_history(JsonWriter& json, const monitor::CursorTrends::Samples& samples) {
+  json.objects("history", samples, [&](const auto& sample) {
+    const auto cursor = sample.second.unpack();
+    json.member("at_ms", sample.first);
+    json.member("mark_delete", position_text(cursor.mark_delete));
+    json.member("last_confirmed", position_text(cursor.last_confirmed));
+    json.member("backlog_entries", cursor.backlog_entries.get());
+    json.member("pinned_bytes", cursor.pinned_bytes.get());
+    json.member("consumers", cursor.consumers);
+  });
+}
+
+}  // namespace
+
+http::ServerResponse get_subscription(const monitor::PollResult& poll, Query& query) {
+  const auto topic = query.topic();
+  const auto name = query.text("subscription");
+  if (topic.empty()) query.reject("topic", "is required");
+  if (name.empty()) query.reject("subscription", "is required");
+  if (const auto error = query.error()) return error_response(400, *error);
+  const auto& evaluation = *poll.evaluation;
+  const auto found = evaluation.find_subscription(topic, name);
+  if (!found) return not_found_response(poll, topic, found.error());
+  const auto parent = model::without_partition(topic);
+  std::vector<model::CursorVerdict> partitions;
+  results::CursorReader cursors(evaluation, {.topic = std::string(parent), .name = name});
+  while (const auto* cursor = cursors.next()) partitions.push_back(*cursor);
+
+  return json_response(formats::json_object([&](JsonWriter& json) {
+    json.member("at_ms", evaluation.at_ms);
+    json.object("subscription", [&] {
+      auto merged = evaluation.find_subscription(parent, name).value();
+      if (!results::lacks_consumer(merged)) merged.reclaimable_bytes = std::nullopt;
+      write_subscription(json, merged, evaluation.at_ms);
+      json.member("frees_bytes", bytes_freed_alone(evaluation, merged));
+      json.member("plannable", is_plannable(merged));
+    });
+    json.member("partition", found->topic);
+    json.objects("partitions", partitions, [&](const model::CursorVerdict& partition) {
+      json.member("topic", partition.topic);
+      json.member("state", model::name_of(last_known_state(partition)));
+      json.member("mark_delete", position_text(partition.mark_delete));
+      json.member("backlog_entries", partition.backlog_entries.get());
+      json.member("pinned_bytes", partition.pinned_bytes.get());
+    });
+    report::Explanation explanation = report::explain(make_advice_input(poll), *found);
+    if (has_withheld_fields(found->last_consumer) || has_withheld_fields(found->holder))
+      explanation.details.emplace_back(kWithheldConsumerFields);
+    write_explanation(json, explanation);
+    const auto charted = std::ranges::find(partitions, found->topic, &model::CursorVerdict::topic);
+    write_history(json, poll.details->cursors.samples(*charted, evaluation.at_ms));
+  }));
+}
+
+}  // namespace tidemark::web
