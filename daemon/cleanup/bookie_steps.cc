@@ -12,7 +12,7 @@
 #include "daemon/cleanup/bookie_text.h"
 #include "daemon/cleanup/console.h"
 #include "detector/compaction/removal_outcome.h"
-#include "detector/storage/freed_storage.h"
+#include "model/freed_storage.h"
 #include "monitor/from_settings.h"
 #include "plan/plan.h"
 
@@ -31,7 +31,7 @@ std::string_view BookieSteps::why_nothing_is_compacted() const {
          "cluster.\n";
 }
 
-detector::RemovalOutcome BookieSteps::predict_removal(const detector::FreedStorage& freed) const {
+detector::RemovalOutcome BookieSteps::predict_removal(const model::FreedStorage& freed) const {
   return bookies_.predict_removal({.listed_bookies = run_.plan->listed_bookies}, freed);
 }
 

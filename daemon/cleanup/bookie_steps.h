@@ -12,7 +12,7 @@
 #include "daemon/cli/admin_session.h"
 #include "daemon/cli/cleanup_arguments.h"
 #include "detector/compaction/removal_outcome.h"
-#include "detector/storage/freed_storage.h"
+#include "model/freed_storage.h"
 #include "plan/plan.h"
 
 namespace tidemark::daemon {
@@ -44,7 +44,7 @@ class BookieSteps {
   const cleanup::BookieSet& bookies() const { return bookies_; }
   // True if --compact was given, and applies to this cluster.
   bool should_compact() const;
-  detector::RemovalOutcome predict_removal(const detector::FreedStorage& freed) const;
+  detector::RemovalOutcome predict_removal(const model::FreedStorage& freed) const;
 
   // Reads the bookies again, and returns escaped lines that say how `removal` and --compact affect them.
   Result<std::string> describe(const plan::RemovalTotals& removal);

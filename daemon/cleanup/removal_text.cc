@@ -17,7 +17,7 @@
 #include "cleanup/apply/executor.h"
 #include "cleanup/apply/storage_meter.h"
 #include "detector/compaction/removal_outcome.h"
-#include "detector/storage/freed_storage.h"
+#include "model/freed_storage.h"
 #include "model/names.h"
 #include "plan/group_text.h"
 #include "plan/plan.h"
@@ -52,13 +52,13 @@ std::string_view worst_event(const plan::Removals& members, const Outcomes& outc
 report::TableRow approved_group_row(const plan::PlannedGroup& group, const plan::Removals& approved,
                                     const Outcomes& outcomes, RemovalStage stage) {
   plan::Removals removed;
-  detector::FreedStorage frees;
+  model::FreedStorage frees;
   bool is_partly_checked = false;
   for (const plan::PlannedRemoval* member : approved) {
     const cleanup::Outcome& outcome = outcomes.at(member);
     if (!counts_as_removed(outcome, stage)) continue;
     removed.push_back(member);
-    frees += outcome.kind == cleanup::Outcome::kFailed ? detector::kUnknownSize : outcome.frees;
+    frees += outcome.kind == cleanup::Outcome::kFailed ? model::kUnknownSize : outcome.frees;
     is_partly_checked = is_partly_checked || outcome.is_partly_checked;
   }
   const plan::Removals& shown = removed.empty() ? approved : removed;
@@ -169,9 +169,9 @@ std::vector<std::string> prediction_lines(const Outcomes& outcomes, const detect
 }
 
 std::vector<std::string> freed_storage_lines(const cleanup::StorageMeter& storage, bool has_exact_sizes) {
-  detector::FreedStorage predicted = storage.predicted();
+  model::FreedStorage predicted = storage.predicted();
   const std::int64_t after_rollover_bytes = std::exchange(predicted.after_rollover_bytes, 0);
-  const detector::FreedStorage freed = storage.freed();
+  const model::FreedStorage freed = storage.freed();
   const bool is_as_predicted = freed.bytes == predicted.bytes && freed.known && predicted.known;
   std::vector<std::string> lines;
   if (freed.bytes < predicted.bytes) {

@@ -20,7 +20,7 @@ struct BookieCallbacks {
   // Describes how the approved removals and a compaction affect the bookies, in lines ready to print. If it returns an
   // error, nothing is removed.
   std::function<Result<std::string>(const plan::RemovalTotals& removal)> check;
-  std::function<detector::RemovalOutcome(const detector::FreedStorage& freed)> predict_removal;
+  std::function<detector::RemovalOutcome(const model::FreedStorage& freed)> predict_removal;
 };
 
 // Stores the keeps of the answer `keep`. An error ends the review.

@@ -148,7 +148,7 @@ std::optional<HeadlinePromise> promise_of_headline(const Situation& situation, c
     cursors.insert(row.cursors->members.begin(), row.cursors->members.end());
   }
   const auto size_of = [](const auto& freed) { return static_cast<double>(freed.bytes + freed.after_rollover_bytes); };
-  const detector::FreedStorage all = freed_without(situation, cursors);
+  const model::FreedStorage all = freed_without(situation, cursors);
   if (size_of(all) == 0) return std::nullopt;
   const auto step = std::ranges::find_if(
       advice.actions, [](const Action& one) { return one.is_essential && one.remedy.effect == Effect::kRemoves; });

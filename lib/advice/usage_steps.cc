@@ -381,10 +381,10 @@ class StepBuilder {
     step.held_bytes = std::max(held.disk_bytes, pinned.disk_bytes);
     step.urgency = quota_urgency(*at_quota);
 
-    const detector::FreedStorage freed = freed_without(situation_, cursors);
+    const model::FreedStorage freed = freed_without(situation_, cursors);
     detector::AssumedCleanup cleanup;
     cleanup.is_removed = [&](const model::CursorVerdict& cursor) { return contains(cursors, cursor); };
-    if (freed != detector::kUnknownSize) cleanup.freed_bytes = freed.disk_bytes;
+    if (freed != model::kUnknownSize) cleanup.freed_bytes = freed.disk_bytes;
     if (cleanup.freed_bytes && step.remedy.effect == Effect::kRemoves) step.outcome = outcome_of(situation_, freed);
     predict_benefit(cleanup, step);
 

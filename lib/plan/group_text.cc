@@ -31,10 +31,10 @@ std::string topics_cell(const std::set<std::string_view>& topics) {
   return fmt::format("{} ({} topics)", model::namespace_of(*topics.begin()), topics.size());
 }
 
-std::string reclaimable_cell(detector::FreedStorage freed) {
+std::string reclaimable_cell(model::FreedStorage freed) {
   const std::int64_t after_rollover_bytes = std::exchange(freed.after_rollover_bytes, 0);
   if (freed.bytes == 0 && after_rollover_bytes > 0) return format_bytes(after_rollover_bytes) + " after rollover";
-  return freed == detector::kUnknownSize ? "unknown" : to_text(freed);
+  return freed == model::kUnknownSize ? "unknown" : to_text(freed);
 }
 
 }  // namespace tidemark::plan

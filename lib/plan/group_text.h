@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "detector/storage/freed_storage.h"
+#include "model/freed_storage.h"
 #include "model/results/groups.h"
 
 namespace tidemark::plan {
@@ -23,6 +23,6 @@ std::string members_cell(std::string_view name, std::size_t count, std::size_t t
 std::string topics_cell(const std::set<std::string_view>& topics);
 
 // Formats what a removal frees, more briefly than to_text().
-std::string reclaimable_cell(detector::FreedStorage freed);
+std::string reclaimable_cell(model::FreedStorage freed);
 
 }  // namespace tidemark::plan

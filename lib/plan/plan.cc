@@ -13,6 +13,7 @@
 #include "detector/cursor/recent_use.h"
 #include "detector/cursor/verdict.h"
 #include "detector/forecast/topic_projection.h"
+#include "detector/storage/freed_in_order.h"
 #include "detector/thresholds.h"
 #include "history/cursor/observation.h"
 #include "model/name_glob.h"
@@ -443,8 +444,8 @@ class Planner {
 
 }  // namespace
 
-detector::FreedStorage PlannedRemoval::frees() const {
-  detector::FreedStorage total;
+model::FreedStorage PlannedRemoval::frees() const {
+  model::FreedStorage total;
   for (const auto& cursor : cursors) total += cursor.frees;
   return total;
 }
@@ -500,8 +501,8 @@ Removals Plan::all_members() const {
   return all;
 }
 
-detector::FreedStorage Plan::frees() const {
-  detector::FreedStorage total;
+model::FreedStorage Plan::frees() const {
+  model::FreedStorage total;
   for (const auto* removal : removals()) total += removal->frees();
   return total;
 }

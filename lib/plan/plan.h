@@ -14,8 +14,8 @@
 #include "config/settings.h"
 #include "detector/compaction/removal_outcome.h"
 #include "detector/naming/origin.h"
-#include "detector/storage/freed_storage.h"
 #include "model/consumer_identity.h"
+#include "model/freed_storage.h"
 #include "model/results/evaluation.h"
 #include "model/selection.h"
 #include "model/snapshot.h"
@@ -42,7 +42,7 @@ struct PlannedCursor {
   std::optional<model::Position> last_confirmed;  // the topic's last entry; empty if the topic was unloaded
   // When `mark_delete` was read. It is not earlier than the topic's last load.
   OptionalTime position_ms;
-  detector::FreedStorage frees;                     // bytes freed by this removal after the earlier ones in the plan
+  model::FreedStorage frees;                        // bytes freed by this removal after the earlier ones in the plan
   std::optional<std::int64_t> backlog_age_seconds;  // a lower bound on the age of the oldest unread message
   // The backlog that the removal discards. It is an estimate on an unloaded topic, whose last ledger has no known size.
   std::optional<std::int64_t> backlog_bytes;
@@ -98,7 +98,7 @@ struct PlannedRemoval {
   model::SharedOptional<model::Silence> expired_silence;  // the last keep or silence, if it has ended
   std::set<std::string> warnings;                         // the effects on the topic if the whole plan is applied
 
-  detector::FreedStorage frees() const;
+  model::FreedStorage frees() const;
   // True if the plan shows unread data on any partition.
   bool shows_backlog() const;
   // Returns a lower bound on the age of the oldest unacknowledged message on any partition.
@@ -131,7 +131,7 @@ struct PlannedGroup {
   Answer answer = Answer::kNone;
 
   // parse_plan() leaves `frees` and `warnings` empty, because tidemark-cleanup computes them again from the cluster.
-  detector::FreedStorage frees;  // what removing only this group frees
+  model::FreedStorage frees;  // what removing only this group frees
   std::set<std::string> warnings;
 
   // Sets `answer`, and derives each member's `approved` and `declined` from it and from the member's `kept`.
@@ -156,7 +156,7 @@ struct PlanKeep {
 // A number of subscriptions, and the bytes that their removal frees.
 struct RemovalTotals {
   std::size_t subscriptions = 0;
-  detector::FreedStorage frees;
+  model::FreedStorage frees;
 };
 
 // Returns a one-line summary of a dry run: the size of the approved removals, the size of those that await approval,
@@ -200,7 +200,7 @@ struct Plan {
   // Also returns `unselected`. Their use since the plan protects their namesakes.
   Removals all_members() const;
   // Returns the storage that is freed if all groups are removed.
-  detector::FreedStorage frees() const;
+  model::FreedStorage frees() const;
 };
 
 // Maps each topic that plan_lookups() has checked (without "-partition-N") to an error message, which is empty on

@@ -142,7 +142,7 @@ PlannedCursor read_cursor(YamlMapReader& fields) {
   }
   const auto bytes = fields.optional("frees_bytes", parse_non_negative_count);
   const auto offloaded = fields.optional("frees_offloaded_bytes", parse_non_negative_count).value_or(0);
-  cursor.frees = bytes ? detector::FreedStorage{*bytes, std::min(offloaded, *bytes), true} : detector::kUnknownSize;
+  cursor.frees = bytes ? model::FreedStorage{*bytes, std::min(offloaded, *bytes), true} : model::kUnknownSize;
   cursor.topic_created_ms = read_optional_time(fields, "topic_created");
   cursor.unloaded = fields.optional("unloaded", config::Flag::parse).value_or(false);
   cursor.moved_by_ttl = fields.optional("moved_by_ttl", config::Flag::parse).value_or(false);

@@ -45,7 +45,7 @@ std::string yaml_line(std::string_view key, std::string_view value) {
 
 std::string yaml_number(std::optional<std::int64_t> number) { return number ? std::to_string(*number) : "null"; }
 
-std::optional<std::int64_t> known_bytes(const detector::FreedStorage& freed) {
+std::optional<std::int64_t> known_bytes(const model::FreedStorage& freed) {
   return freed.known ? std::optional(freed.bytes) : std::nullopt;
 }
 
@@ -193,7 +193,7 @@ std::vector<std::string> plan_summary(const Plan& plan) {
   if (plan.groups.empty()) return {"The plan lists no subscription to remove."};
   std::vector lines{fmt::format("The plan lists {} in {}. {}", counted(plan.removals().size(), "subscription"),
                                 counted(plan.groups.size(), "group"), outcome_sentence("Approving all", plan.outcome))};
-  if (plan.frees() == detector::FreedStorage{} && std::ranges::any_of(plan.removals(), &PlannedRemoval::shows_backlog))
+  if (plan.frees() == model::FreedStorage{} && std::ranges::any_of(plan.removals(), &PlannedRemoval::shows_backlog))
     lines.emplace_back("A retention policy or another subscription may keep the messages.");
   if (const auto delayed = std::ranges::count_if(plan.removals(), &PlannedRemoval::has_delayed_messages); delayed > 0) {
     lines.push_back(

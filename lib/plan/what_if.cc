@@ -11,6 +11,7 @@
 
 #include "base/json/json_writer.h"
 #include "base/units.h"
+#include "detector/storage/freed_in_order.h"
 #include "model/policies.h"
 
 namespace tidemark::plan {
@@ -167,7 +168,7 @@ std::string what_if_json(const ExpirationPreview& result) {
     json.member("expiring", result.expiring);
     json.member("protected_or_silenced", result.protected_or_silenced_count);
     json.member("overridden", result.overridden_count);
-    detector::FreedStorage lower_bound = result.frees;
+    model::FreedStorage lower_bound = result.frees;
     lower_bound.known = true;
     write_members(json, lower_bound);
     json.member("frees_complete", result.frees.known);

@@ -11,7 +11,7 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "detector/cursor/expiration.h"
-#include "detector/storage/freed_storage.h"
+#include "model/freed_storage.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
 
@@ -32,7 +32,7 @@ struct ExpiringSubscription {
   std::int64_t affected_partitions = 0;
   std::optional<std::int64_t> longest_pause_seconds;  // the longest pause after which a consumer returned
   std::optional<std::int64_t> pinned_bytes;
-  detector::FreedStorage frees;            // bytes freed on the partitions where it expires at once; 0 if protected
+  model::FreedStorage frees;               // bytes freed on the partitions where it expires at once; 0 if protected
   std::optional<std::string> keep_reason;  // the reason of the silence, if the subscription is silenced
   model::Protection protection = model::Protection::kNone;
   detector::KeptBecause kept = detector::KeptBecause::kNotKept;
@@ -50,7 +50,7 @@ struct ExpirationPreview {
   std::int64_t expiring = 0;
   std::int64_t protected_or_silenced_count = 0;  // those that are protected or silenced, and that `expire` applies to
   std::int64_t overridden_count = 0;             // the same, for the others whose override allows a longer pause
-  detector::FreedStorage frees;
+  model::FreedStorage frees;
   std::vector<std::string> not_evaluated;  // one sentence for each reason why subscriptions may be missing
 };
 

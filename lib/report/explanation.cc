@@ -220,7 +220,7 @@ class Explainer {
     if (verdict_.kept_by_retention) add("The retention policy would keep its backlog after a removal.");
     if (!results::could_be_removed(verdict_) || !verdict_.reclaimable_bytes) return;
     const advice::CursorSet itself{{results::topic_of(verdict_), verdict_.cursor}};
-    const detector::FreedStorage freed = advice::freed_without(situation, itself);
+    const model::FreedStorage freed = advice::freed_without(situation, itself);
     const bool frees_data = freed.bytes > 0 || freed.after_rollover_bytes > 0;
     const bool shares_ledgers = verdict_.tie && known_pinned_bytes(verdict_) > 0;
     if (frees_data) {

@@ -6,7 +6,8 @@
 #include <vector>
 
 #include "detector/cursor/cursor_context.h"
-#include "detector/storage/freed_storage.h"
+#include "detector/storage/freed_in_order.h"
+#include "model/freed_storage.h"
 #include "model/policies.h"
 #include "pulsar/retention/pins.h"
 #include "pulsar/retention/view.h"
@@ -169,7 +170,7 @@ std::shared_ptr<const model::TopicView> find_inspected_view(const monitor::PollR
 struct PartitionStorageSizes {
   std::string_view name;
   results::PinnedTotals pinned;
-  detector::FreedStorage freed;  // what removing the subscriptions in the `remove` parameter frees
+  model::FreedStorage freed;  // what removing the subscriptions in the `remove` parameter frees
 };
 
 // Returns the storage sizes of each partition of `topic` (one entry if it is not partitioned), including the bytes
@@ -197,7 +198,7 @@ std::vector<PartitionStorageSizes> compute_partition_sizes(const monitor::PollRe
 
 void write_bytes_freed_by_selection(JsonWriter& json, const PartitionStorageSizes& shown,
                                     const std::vector<PartitionStorageSizes>& partitions, Cursors selected) {
-  detector::FreedStorage all;
+  model::FreedStorage all;
   for (const auto& partition : partitions) all += partition.freed;
   json.object("selection", [&] {
     json.member("subscriptions", std::ssize(selected));

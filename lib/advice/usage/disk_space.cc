@@ -7,6 +7,8 @@
 #include <memory>
 #include <vector>
 
+#include "detector/storage/freed_in_order.h"
+
 namespace tidemark::advice {
 
 Size& Size::operator+=(const Size& other) {
@@ -21,24 +23,24 @@ std::string share_text(std::int64_t bytes, std::int64_t total) {
   return percent < 1 ? "<1%" : fmt::format("{:.0f}%", percent);
 }
 
-detector::FreedStorage freed_without(const Situation& situation, const CursorSet& cursors) {
+model::FreedStorage freed_without(const Situation& situation, const CursorSet& cursors) {
   std::map<std::string_view, std::vector<std::string_view>> by_topic;
   for (const auto& [topic, cursor] : cursors) by_topic[topic].push_back(cursor);
-  detector::FreedStorage sum;
+  model::FreedStorage sum;
   for (const auto& [topic, all_names] : by_topic) {
     for (const std::string_view partition : situation.evaluation.partitions_of(topic)) {
       const std::shared_ptr<const model::TopicView> view = situation.evaluation.find_view(partition);
       if (!view->shadow_source.empty()) continue;  // it has no ledgers of its own
       std::vector<std::string_view> names = all_names;
       std::erase_if(names, [&](std::string_view name) { return model::find_cursor(*view, name) == nullptr; });
-      for (const detector::FreedStorage& freed : detector::freed_in_order(situation.snapshot, view.get(), names))
+      for (const model::FreedStorage& freed : detector::freed_in_order(situation.snapshot, view.get(), names))
         sum += freed;
     }
   }
   return sum;
 }
 
-detector::RemovalOutcome outcome_of(const Situation& situation, const detector::FreedStorage& freed,
+detector::RemovalOutcome outcome_of(const Situation& situation, const model::FreedStorage& freed,
                                     std::int64_t deleted_bytes) {
   const detector::ClusterSize cluster = detector::cluster_size(situation.snapshot, situation.evaluation);
   return detector::predict_removal({situation.snapshot.bookies, cluster}, freed, deleted_bytes);

@@ -36,10 +36,10 @@ inline bool contains(const CursorSet& cursors, const model::CursorVerdict& curso
 }
 
 // Returns what is freed once `cursors` are removed or have caught up, calculated as a plan does.
-detector::FreedStorage freed_without(const Situation& situation, const CursorSet& cursors);
+model::FreedStorage freed_without(const Situation& situation, const CursorSet& cursors);
 
 // Calls detector::predict_removal() for the situation's bookies.
-detector::RemovalOutcome outcome_of(const Situation& situation, const detector::FreedStorage& freed,
+detector::RemovalOutcome outcome_of(const Situation& situation, const model::FreedStorage& freed,
                                     std::int64_t deleted_bytes = 0);
 
 // Returns the outcome of compacting the data that is already deleted.

@@ -108,7 +108,7 @@ Result<AuditLog> AuditLog::open(const std::string& path, const std::string& url)
 
 Result<void> AuditLog::write(std::string_view event, const plan::PlannedRemoval& removal,
                              const plan::PlannedCursor& cursor, std::string_view reason,
-                             const std::optional<detector::FreedStorage>& frees) {
+                             const std::optional<model::FreedStorage>& frees) {
   formats::JsonWriter json;
   begin_entry(json, event);
   json.member("topic", cursor.topic);

@@ -47,7 +47,7 @@ class AuditLog {
 
   // Appends an entry and waits until it is on disk. `reason` may be empty. `frees` is set only after a removal.
   Result<void> write(std::string_view event, const plan::PlannedRemoval& removal, const plan::PlannedCursor& cursor,
-                     std::string_view reason, const std::optional<detector::FreedStorage>& frees = {});
+                     std::string_view reason, const std::optional<model::FreedStorage>& frees = {});
   // Appends an entry for a request to `bookie` ("host:port") with the body `request`, which may be empty.
   Result<void> write(std::string_view event, std::string_view bookie, std::string_view request);
   // Records that a keep was stored, or why it was not.

@@ -4,7 +4,7 @@ namespace tidemark::cleanup {
 
 void ExecutionState::audit(std::string_view event, const plan::PlannedRemoval& removal,
                            const plan::PlannedCursor& cursor, std::string_view reason,
-                           const std::optional<detector::FreedStorage>& frees) {
+                           const std::optional<model::FreedStorage>& frees) {
   if (is_dry_run()) return;
   if (const auto written = options.write->audit->write(event, removal, cursor, reason, frees); !written)
     summary.stopped = written.error();

@@ -22,7 +22,7 @@ struct ExecutionState {
   }
 
   void audit(std::string_view event, const plan::PlannedRemoval& removal, const plan::PlannedCursor& cursor,
-             std::string_view reason, const std::optional<detector::FreedStorage>& frees = {});
+             std::string_view reason, const std::optional<model::FreedStorage>& frees = {});
 
   // Returns the outcome for `error`, and ends the run if all further requests would fail too.
   Outcome to_failed_outcome(const Error& error);

@@ -16,6 +16,7 @@
 #include "cleanup/apply/execution_state.h"
 #include "cleanup/apply/live_topic.h"
 #include "cleanup/apply/recheck.h"
+#include "detector/storage/freed_in_order.h"
 #include "pulsar/internal_info.h"
 #include "pulsar/paths.h"
 
@@ -345,7 +346,7 @@ class TopicCleanup {
     const auto [order, outcomes] = removal_order(view);
     const auto freed = detector::freed_in_order(snapshot, &view, order);
     std::set<std::string_view> removed;
-    detector::FreedStorage by_removed;
+    model::FreedStorage by_removed;
     for (const auto& [index, outcome] : outcomes) {
       outcome->frees += freed[index];
       if (outcome->kind != Outcome::kRemoved) continue;
@@ -376,7 +377,7 @@ class TopicCleanup {
       }
       is_first_partition = false;
       Outcome outcome = objection ? *objection : unsubscribe(removal, remaining);
-      std::optional<detector::FreedStorage> frees;
+      std::optional<model::FreedStorage> frees;
       if (outcome.kind == Outcome::kRemoved)
         frees = removal_tracker_.freed_by(removal.subscription, topic_.snapshot(), checked_views_.at(cursor.topic));
       run_.audit(outcome.event(), removal, cursor, outcome.detail, frees);

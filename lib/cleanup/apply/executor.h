@@ -37,12 +37,12 @@ struct Outcome {
   // Why the removal was skipped or failed, or a note on the checks. May be empty.
   std::string detail = {};
   std::set<std::string> warnings = {};
-  detector::FreedStorage frees = {};  // what this removal frees after the earlier ones from the same topic
-  bool is_partly_checked = false;     // a dry run read only the metadata of a partition, to avoid loading it
-  bool is_uninspected = false;        // the messages could not be inspected, and no other guard objects
-  plan::Cautions cautions = {};       // those that apply to a removal that has passed the checks
-  bool has_unseen_caution = false;    // the approval does not cover a caution, and no other guard objects
-  bool is_temporary = false;          // it was skipped, but the same command may succeed later
+  model::FreedStorage frees = {};   // what this removal frees after the earlier ones from the same topic
+  bool is_partly_checked = false;   // a dry run read only the metadata of a partition, to avoid loading it
+  bool is_uninspected = false;      // the messages could not be inspected, and no other guard objects
+  plan::Cautions cautions = {};     // those that apply to a removal that has passed the checks
+  bool has_unseen_caution = false;  // the approval does not cover a caution, and no other guard objects
+  bool is_temporary = false;        // it was skipped, but the same command may succeed later
 
   // True unless the subscription was skipped, was gone or failed. Only a dry run checks unapproved removals.
   bool passed_checks() const { return kind == kRemoved || kind == kUnapproved; }

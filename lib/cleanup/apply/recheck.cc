@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/units.h"
+#include "detector/storage/freed_in_order.h"
 #include "history/cursor/eviction.h"
 #include "history/cursor/source.h"
 #include "model/policies.h"
@@ -284,8 +285,8 @@ const std::vector<model::ProtectionSet>& RemovalTracker::protections(
   return known.protections;
 }
 
-detector::FreedStorage RemovalTracker::freed_by(std::string_view subscription, const model::Snapshot& snapshot,
-                                                const std::shared_ptr<const model::TopicView>& partition) {
+model::FreedStorage RemovalTracker::freed_by(std::string_view subscription, const model::Snapshot& snapshot,
+                                             const std::shared_ptr<const model::TopicView>& partition) {
   CachedFreed& known = cached_freed_[partition->name];
   if (known.view != partition) {
     std::vector<std::string_view> order;
@@ -294,12 +295,12 @@ detector::FreedStorage RemovalTracker::freed_by(std::string_view subscription, c
       const bool is_durable = cursor != nullptr && cursor->kind != model::CursorKind::kReader;
       if (is_durable && expected_removals_.contains(name)) order.push_back(name);
     }
-    const std::vector<detector::FreedStorage> freed = detector::freed_in_order(snapshot, partition.get(), order);
+    const std::vector<model::FreedStorage> freed = detector::freed_in_order(snapshot, partition.get(), order);
     known = {partition, {}};
     for (std::size_t i = 0; i < order.size(); ++i) known.by_subscription.emplace(order[i], freed[i]);
   }
   const auto found = known.by_subscription.find(subscription);
-  return found != known.by_subscription.end() ? found->second : detector::kUnknownSize;
+  return found != known.by_subscription.end() ? found->second : model::kUnknownSize;
 }
 
 GuardResults check_partition_list(const plan::PlannedRemoval& removal, const LiveTopic& topic) {

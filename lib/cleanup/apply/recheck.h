@@ -11,7 +11,7 @@
 #include "cleanup/apply/live_topic.h"
 #include "cleanup/apply/rules.h"
 #include "cleanup/guard.h"
-#include "detector/storage/freed_storage.h"
+#include "model/freed_storage.h"
 #include "plan/plan.h"
 
 namespace tidemark::cleanup {
@@ -45,8 +45,8 @@ class RemovalTracker {
   const std::vector<model::ProtectionSet>& protections(const plan::Plan& plan, const model::Snapshot& snapshot,
                                                        const std::shared_ptr<const model::TopicView>& partition);
   // Returns what an expected removal frees on the partition, after the expected removals before it. It is cached too.
-  detector::FreedStorage freed_by(std::string_view subscription, const model::Snapshot& snapshot,
-                                  const std::shared_ptr<const model::TopicView>& partition);
+  model::FreedStorage freed_by(std::string_view subscription, const model::Snapshot& snapshot,
+                               const std::shared_ptr<const model::TopicView>& partition);
 
   // The subscriptions removed so far (also in a dry run), and the one being checked.
   std::set<std::string_view> removed;
@@ -60,7 +60,7 @@ class RemovalTracker {
 
   struct CachedFreed {
     std::shared_ptr<const model::TopicView> view;
-    std::map<std::string_view, detector::FreedStorage> by_subscription;
+    std::map<std::string_view, model::FreedStorage> by_subscription;
   };
 
   std::set<std::string_view> expected_removals_;

@@ -30,7 +30,7 @@ std::vector<model::Ledger> released_ledgers(const model::Snapshot& snapshot, con
 }  // namespace
 
 void StorageMeter::add(const model::Snapshot& before, const model::TopicView& topic,
-                       const std::set<std::string_view>& subscriptions, const detector::FreedStorage& frees) {
+                       const std::set<std::string_view>& subscriptions, const model::FreedStorage& frees) {
   auto& known = topics_[topic.name];
   known.predicted += frees;
   if (topic.scalable && !known.size_before) known.size_before = topic.total_bytes;
@@ -42,14 +42,14 @@ bool StorageMeter::measure(ClusterReader& cluster) {
   for (auto& [name, topic] : topics_) {
     if (topic.size_before) {
       const auto stats = cluster.api().read(pulsar::stats_path(name), pulsar::decode_topic_stats);
-      topic.freed = stats ? detector::FreedStorage{std::max<std::int64_t>(0, *topic.size_before - stats->storage_bytes)}
-                          : detector::kUnknownSize;
+      topic.freed = stats ? model::FreedStorage{std::max<std::int64_t>(0, *topic.size_before - stats->storage_bytes)}
+                          : model::kUnknownSize;
       if (topic.freed.bytes >= topic.predicted.bytes) topic.size_before.reset();
       complete = complete && !topic.size_before;
     }
     if (topic.released.empty()) continue;
     const auto stored = cluster.read_topic_metadata(name);
-    topic.freed = stored ? detector::FreedStorage{} : detector::kUnknownSize;
+    topic.freed = stored ? model::FreedStorage{} : model::kUnknownSize;
     if (stored) {
       const auto remaining = *stored ? model::Ledgers((*stored)->ledgers) : model::Ledgers();
       for (const auto& [id, ledger] : topic.released) {
@@ -63,14 +63,14 @@ bool StorageMeter::measure(ClusterReader& cluster) {
   return complete;
 }
 
-detector::FreedStorage StorageMeter::predicted() const {
-  detector::FreedStorage total;
+model::FreedStorage StorageMeter::predicted() const {
+  model::FreedStorage total;
   for (const auto& [name, topic] : topics_) total += topic.predicted;
   return total;
 }
 
-detector::FreedStorage StorageMeter::freed() const {
-  detector::FreedStorage total;
+model::FreedStorage StorageMeter::freed() const {
+  model::FreedStorage total;
   for (const auto& [name, topic] : topics_) total += topic.freed;
   return total;
 }

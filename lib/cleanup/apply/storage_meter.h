@@ -16,14 +16,14 @@ class StorageMeter {
   // Records the removal of `subscriptions` from `topic`. `frees` is the storage that the removal is predicted to free.
   // `before` and `topic` describe the state before the removal.
   void add(const model::Snapshot& before, const model::TopicView& topic,
-           const std::set<std::string_view>& subscriptions, const detector::FreedStorage& frees);
+           const std::set<std::string_view>& subscriptions, const model::FreedStorage& frees);
 
   // Measures how much the brokers have deleted so far. Returns true once every topic that can be measured has freed at
   // least its predicted bytes.
   bool measure(ClusterReader& cluster);
 
-  detector::FreedStorage predicted() const;
-  detector::FreedStorage freed() const;  // as of the last measure()
+  model::FreedStorage predicted() const;
+  model::FreedStorage freed() const;  // as of the last measure()
 
  private:
   struct Topic {
@@ -31,8 +31,8 @@ class StorageMeter {
     // The size of a scalable topic before the removals. Such a topic lists no ledgers, so the drop in size is measured
     // instead. Cleared once the predicted bytes are freed.
     std::optional<std::int64_t> size_before;
-    detector::FreedStorage predicted;
-    detector::FreedStorage freed;
+    model::FreedStorage predicted;
+    model::FreedStorage freed;
   };
   std::map<std::string, Topic> topics_;
 };

@@ -210,7 +210,7 @@ void BookieSet::predict_usage_after_removal(const detector::ClusterSize& cluster
 }
 
 detector::RemovalOutcome BookieSet::predict_removal(const detector::ClusterSize& cluster,
-                                                    const detector::FreedStorage& freed) const {
+                                                    const model::FreedStorage& freed) const {
   std::vector<model::BookieView> bookies;
   detector::EarlierByBookie earlier;
   for (const BookieCompactor& bookie : bookies_) {

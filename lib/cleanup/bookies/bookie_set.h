@@ -62,7 +62,7 @@ class BookieSet {
 
   // Returns the outcome of freeing this data, by the latest readings.
   detector::RemovalOutcome predict_removal(const detector::ClusterSize& cluster,
-                                           const detector::FreedStorage& freed) const;
+                                           const model::FreedStorage& freed) const;
 
   // Names the bookies that the configuration, the brokers or the audit logs know, but that are no longer in the
   // cluster. The others may hold the only copy of their data. Call read_for_guards() first.

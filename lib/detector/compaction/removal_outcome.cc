@@ -15,7 +15,7 @@
 #include "detector/bookie/disks.h"
 #include "detector/bookie/settings.h"
 #include "detector/compaction/compaction_safety.h"
-#include "detector/storage/freed_storage.h"
+#include "model/freed_storage.h"
 #include "model/results/forecast.h"
 #include "model/snapshot.h"
 
@@ -161,7 +161,7 @@ std::string obstacle_clause(const RemovalOutcome& outcome) {
 
 }  // namespace
 
-RemovalOutcome predict_removal(const BookieFacts& facts, const FreedStorage& freed, std::int64_t deleted_bytes) {
+RemovalOutcome predict_removal(const BookieFacts& facts, const model::FreedStorage& freed, std::int64_t deleted_bytes) {
   std::vector<model::BookieView> registered;
   std::ranges::remove_copy_if(facts.bookies, std::back_inserter(registered), &model::BookieView::is_unregistered);
   const FreedByBookie freed_by_bookie = divide_freed_bytes(facts.bookies, facts.cluster, freed.disk_bytes);
@@ -178,7 +178,7 @@ RemovalOutcome predict_removal(const BookieFacts& facts, const FreedStorage& fre
 }
 
 std::string outcome_sentence(std::string_view subject, const RemovalOutcome& outcome) {
-  const FreedStorage& freed = outcome.freed;
+  const model::FreedStorage& freed = outcome.freed;
   const bool frees_topic_data = freed.bytes > 0 || freed.after_rollover_bytes > 0 || !freed.known;
   const bool lowers_disks =
       std::ranges::any_of(outcome.disks, [](const DiskOutcome& disk) { return disk.usage_after < disk.usage_before; });

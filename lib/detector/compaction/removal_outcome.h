@@ -11,7 +11,7 @@
 
 #include "detector/bookie/disks.h"
 #include "detector/compaction/compaction_safety.h"
-#include "detector/storage/freed_storage.h"
+#include "model/freed_storage.h"
 #include "model/snapshot.h"
 
 namespace tidemark::detector {
@@ -43,7 +43,7 @@ struct RemovalOutcome {
   // True if the data is expected to stay on the disks until the operator has changed the bookies.
   bool stays_on_disks() const { return obstacle == Obstacle::kCompactionUnsafe || !threshold_allows; }
 
-  FreedStorage freed;
+  model::FreedStorage freed;
   std::vector<DiskOutcome> disks;  // those whose size is reported
   DiskOutcome fullest;             // the one that is fullest after the removal
   bool are_disks_unequal = false;  // the bookies' fullest disks differ, so `fullest` does not stand for all
@@ -67,7 +67,8 @@ struct BookieFacts {
 };
 
 // `deleted_bytes` is data that the bookies already know as deleted, and that the outcome should include.
-RemovalOutcome predict_removal(const BookieFacts& facts, const FreedStorage& freed, std::int64_t deleted_bytes = 0);
+RemovalOutcome predict_removal(const BookieFacts& facts, const model::FreedStorage& freed,
+                               std::int64_t deleted_bytes = 0);
 
 // Returns one sentence that starts with `subject`, such as "Removing them would leave the disk about 19% full and free
 // 40.0 GB."

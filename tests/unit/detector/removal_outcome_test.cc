@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "detector/storage/freed_storage.h"
+#include "model/freed_storage.h"
 #include "model/snapshot.h"
 #include "support/catch.h"
 #include "unit/builders/cluster_builder.h"
@@ -165,7 +165,7 @@ TEST_CASE("an unregistered bookie is no obstacle to a removal, and keeps its sha
 
 TEST_CASE("no disk usage is stated for a removal of unknown size, or for one that frees nothing") {
   const Bookies bookies = bookies_at({0.8, 0.8});
-  CHECK(sentence_of(detector::predict_removal({.bookies = bookies, .cluster = {}}, detector::kUnknownSize)) ==
+  CHECK(sentence_of(detector::predict_removal({.bookies = bookies, .cluster = {}}, model::kUnknownSize)) ==
         "It would free an unknown number of bytes.");
   CHECK(sentence_of(remove_gb(bookies, 0)) == "It would free no space yet.");
 }

@@ -166,7 +166,7 @@ TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
   live.mark_delete.reset();
   cluster.topic(kTopic, {leftover(kTopic, "gone", /*entry=*/3), live});
   const auto plan = cluster.plan();
-  CHECK(plan.frees() == detector::kUnknownSize);
+  CHECK(plan.frees() == model::kUnknownSize);
   CHECK(contains(plan::plan_yaml(plan), "frees_bytes: null"));
   CHECK(contains(plan::plan_yaml(plan), "would free an unknown number of bytes"));
 }
@@ -354,7 +354,7 @@ TEST_CASE("data in tiered storage is reported separately") {
   CHECK(contains(plan::plan_json(plan), R"("frees_bytes":300,"frees_bookie_bytes":200,"frees_offloaded_bytes":100)"));
   CHECK(contains(plan::plan_yaml(plan), "deletes data from tiered storage."));
   CHECK(plan::parse_plan(plan::plan_yaml(plan), "plan").value().frees() ==
-        detector::FreedStorage{.bytes = 300, .offloaded_bytes = 100, .known = true});
+        model::FreedStorage{.bytes = 300, .offloaded_bytes = 100, .known = true});
 }
 
 TEST_CASE("untrusted text cannot add lines to a plan, and names survive a round trip") {

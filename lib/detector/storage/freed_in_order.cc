@@ -1,4 +1,4 @@
-#include "detector/storage/freed_storage.h"
+#include "detector/storage/freed_in_order.h"
 
 #include <algorithm>
 #include <limits>
@@ -16,7 +16,7 @@ namespace {
 
 // Credits the open ledger to the removal of its last holder. `freed` has one entry for each of `subscriptions`.
 void add_open_ledger(const retention::OpenLedger& open, const std::vector<std::string_view>& subscriptions,
-                     std::vector<FreedStorage>& freed) {
+                     std::vector<model::FreedStorage>& freed) {
   std::map<std::string_view, std::size_t> removal_index;
   for (std::size_t i = 0; i < subscriptions.size(); ++i) removal_index.emplace(subscriptions[i], i);
   const auto is_removed = [&](std::string_view name) { return removal_index.contains(name); };
@@ -28,34 +28,9 @@ void add_open_ledger(const retention::OpenLedger& open, const std::vector<std::s
 
 }  // namespace
 
-FreedStorage& FreedStorage::operator+=(const FreedStorage& other) {
-  // Saturate, because the sizes can come from an edited plan file.
-  constexpr auto kMax = std::numeric_limits<std::int64_t>::max();
-  bytes += std::min(other.bytes, kMax - bytes);
-  offloaded_bytes += std::min(other.offloaded_bytes, kMax - offloaded_bytes);
-  disk_bytes += std::min(other.disk_bytes, kMax - disk_bytes);
-  after_rollover_bytes += std::min(other.after_rollover_bytes, kMax - after_rollover_bytes);
-  known = known && other.known;
-  return *this;
-}
-
-std::string to_text(const FreedStorage& freed) {
-  if (freed == kUnknownSize) return "an unknown number of bytes";
-  const std::string now = format_stored_bytes(freed.bytes, freed.offloaded_bytes);
-  return (freed.known ? "" : "at least ") + format_freed_bytes(now, freed.bytes, freed.after_rollover_bytes);
-}
-
-void write_members(formats::JsonWriter& json, const FreedStorage& freed) {
-  const auto if_known = [&](std::int64_t bytes) { return freed.known ? std::optional(bytes) : std::nullopt; };
-  json.member("frees_bytes", if_known(freed.bytes));
-  json.member("frees_bookie_bytes", if_known(freed.bytes - freed.offloaded_bytes));
-  json.member("frees_offloaded_bytes", if_known(freed.offloaded_bytes));
-  json.member("frees_after_rollover_bytes", if_known(freed.after_rollover_bytes));
-}
-
-std::vector<FreedStorage> freed_in_order(const model::Snapshot& snapshot, const model::TopicView* view,
-                                         const std::vector<std::string_view>& subscriptions) {
-  std::vector<FreedStorage> freed(subscriptions.size(), kUnknownSize);
+std::vector<model::FreedStorage> freed_in_order(const model::Snapshot& snapshot, const model::TopicView* view,
+                                                const std::vector<std::string_view>& subscriptions) {
+  std::vector<model::FreedStorage> freed(subscriptions.size(), model::kUnknownSize);
   if (view == nullptr) return freed;
   retention::Topic trimmed;
   trimmed.behavior = retention::trim_behavior_for_version(snapshot.version);

@@ -1,16 +1,12 @@
 #pragma once
-// Computes how much ledger storage a topic frees when given subscriptions are removed. Sizes are logical bytes (one
-// replica). The functions are thread-safe.
+// Sizes are logical bytes (one replica). The functions are thread-safe.
 
 #include <cstdint>
 #include <string>
-#include <string_view>
-#include <vector>
 
 #include "base/json/json_writer.h"
-#include "model/snapshot.h"
 
-namespace tidemark::detector {
+namespace tidemark::model {
 
 // The storage that removing subscriptions frees, either predicted or measured.
 struct FreedStorage {
@@ -35,9 +31,4 @@ std::string to_text(const FreedStorage& freed);
 // which are null if unknown.
 void write_members(formats::JsonWriter& json, const FreedStorage& freed);
 
-// Returns the bytes that each subscription frees when they are removed in order. All results are unknown if `view` is
-// null, or if one of the subscriptions or the position of any durable cursor is unknown.
-std::vector<FreedStorage> freed_in_order(const model::Snapshot& snapshot, const model::TopicView* view,
-                                         const std::vector<std::string_view>& subscriptions);
-
-}  // namespace tidemark::detector
+}  // namespace tidemark::model
