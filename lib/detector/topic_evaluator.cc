@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <numeric>
 #include <utility>
 
 #include "base/log.h"
@@ -22,11 +21,10 @@
 #include "detector/storage/backlog_causes.h"
 #include "detector/storage/topic_storage.h"
 #include "detector/topic_totals.h"
-#include "model/disk_size.h"
 #include "model/policies.h"
 #include "model/snapshot.h"
 #include "pulsar/retention/reclaim.h"
-#include "pulsar/retention/segments.h"
+#include "pulsar/retention/removal.h"
 #include "pulsar/retention/view.h"
 
 namespace tidemark::detector {
@@ -78,24 +76,27 @@ std::shared_ptr<const model::Tie> make_slowest_cursor_tie(const std::vector<std:
   return tie;
 }
 
-// True if removing the slowest cursors frees no storage, but would free some without the retention policy.
-bool is_kept_by_retention(retention::Topic topic) {
-  if (topic.retention == model::Retention{} || retention::find_slowest_cursors(topic).bytes != 0) return false;
+// True if removing the slowest cursors would free closed ledgers without the retention policy.
+bool frees_without_retention(retention::Topic topic, const retention::SlowestCursors& slowest) {
   topic.retention = model::Retention{};
-  return retention::find_slowest_cursors(topic).bytes > 0;
+  const auto is_slowest = [&](std::size_t i) { return std::ranges::binary_search(slowest.cursors, i); };
+  return retention::freed_from_closed_ledgers(topic).without(is_slowest).bytes > 0;
 }
 
-// Adds to the verdicts of a topic how much of their reclaimable bytes is in tiered storage.
-void fill_offloaded(const TrimView& trim, const std::vector<std::size_t>& reclaimable,
-                    std::span<model::CursorVerdict> verdicts) {
-  if (std::ranges::none_of(trim.topic.ledgers->list(), &model::Ledger::offloaded)) return;
-  const auto part = retention::offloaded_part(trim.topic);
-  const auto by_slowest = retention::find_slowest_cursors(part).bytes.value_or(0);
-  const auto together = retention::bytes_freed_by_removing(part, reclaimable).value_or(0);
-  for (auto& verdict : verdicts) {
-    const bool frees = verdict.reclaimable_bytes.value_or(0) > 0;
-    verdict.offloaded = model::OffloadedBytes{offloaded_or_zero(verdict).pinned, frees ? by_slowest : 0, together};
+// Returns the durable cursors of a scalable topic that have the largest backlog.
+std::vector<std::size_t> find_largest_backlogs(std::span<const model::CursorVerdict> verdicts) {
+  std::vector<std::size_t> largest;
+  for (std::size_t i = 0; i < verdicts.size(); ++i) {
+    if (verdicts[i].kind == model::CursorKind::kReader || !verdicts[i].pinned_bytes) continue;
+    if (!largest.empty() && verdicts[i].pinned_bytes > verdicts[largest.front()].pinned_bytes) largest.clear();
+    if (largest.empty() || verdicts[i].pinned_bytes == verdicts[largest.front()].pinned_bytes) largest.push_back(i);
   }
+  return largest;
+}
+
+// True if an output may ask what the cursor's removal frees.
+bool may_be_removed_or_repaired(const model::CursorVerdict& verdict) {
+  return is_notable(verdict) || names_cursor(verdict.cause) || verdict.consumers == 0;
 }
 
 // Fills `verdict` with the cursor's last known state and severity. Used when this poll could not determine the state.
@@ -244,8 +245,7 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
     annotate(cursors_[i], result_.cursors[i]);
   }
   fill_protections();
-  if (slowest_) fill_reclaimable();
-  if (topic_->scalable && !topic_->has_untracked_cursors()) estimate_scalable_topic_reclaimable();
+  fill_reclaimable();
   const bool shadow = !slowest_ && protections_.is_shadow(*topic_);
   for (auto& verdict : result_.cursors) {
     verdict.on_shadow_topic = shadow;
@@ -276,6 +276,7 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
   add_retained_findings(context, findings_, out_);
   size_ = size_to_remember(*topic_, result_.totals.topics).value_or(evaluated.last_size);
   assign_backlog(evaluated, findings_, result_);
+  if (std::ranges::none_of(result_.cursors, may_be_removed_or_repaired)) result_.freed = {};
   growth_.add(snapshot_, *topic_, result_);
   assign_storage_to_teams();
   const auto needs_topic = [&](const Rule* rule) { return rule->needs_topic != nullptr && rule->needs_topic(context); };
@@ -456,21 +457,6 @@ void TopicEvaluator::assign_storage_to_teams() {
   if (owners.backlog.empty()) owners.backlog = owners.acknowledged;
 }
 
-// Sets `freed_without_slower_cursors_bytes` and `freed_without_any_cursor_bytes` of each verdict. results::TrimOrder
-// uses them to compute how many bytes are freed when any set of cursors is removed.
-void TopicEvaluator::fill_bytes_freed_by_removals() {
-  if (std::ranges::none_of(result_.cursors, model::is_notable)) return;
-  std::vector<std::size_t> all(trim_.cursor_indices.size());
-  std::iota(all.begin(), all.end(), 0);
-  const auto if_kept = retention::freed_by_removing_slower_cursors(trim_.topic, all);
-  const auto by_all = retention::bytes_freed_by_removing(trim_.topic, all);
-  for (const auto i : all) {
-    auto& verdict = result_.cursors[trim_.cursor_indices[i]];
-    verdict.freed_without_slower_cursors_bytes = if_kept[i];
-    verdict.freed_without_any_cursor_bytes = by_all;
-  }
-}
-
 void TopicEvaluator::project_topic_growth(const EvaluatedTopic& evaluated) {
   result_.projection = project_topic(evaluated, cursors_, store_, result_.totals.topics, thresholds_);
   if (!result_.projection) return;
@@ -486,83 +472,46 @@ void TopicEvaluator::project_topic_growth(const EvaluatedTopic& evaluated) {
   }
 }
 
-// Like fill_reclaimable(), for a scalable topic: estimates the reclaimable bytes from each segment's backlog sizes.
-void TopicEvaluator::estimate_scalable_topic_reclaimable() {
-  auto& verdicts = result_.cursors;
-  const auto select = [&](const auto& predicate) {
-    std::vector<std::size_t> selected;
-    for (std::size_t i = 0; i < verdicts.size(); ++i) {
-      if (verdicts[i].kind != model::CursorKind::kReader && predicate(verdicts[i])) selected.push_back(i);
-    }
-    return selected;
-  };
-  const auto freed_by = [&](const std::vector<std::size_t>& removed) -> std::optional<std::int64_t> {
-    std::int64_t sum = 0;
-    for (const auto& step : retention::freed_from_segments(snapshot_, *topic_, removed)) {
-      if (!step) return std::nullopt;
-      sum += *step;
-    }
-    return sum;
-  };
-  const auto sized = select([](const auto& verdict) { return verdict.pinned_bytes.has_value(); });
-  if (sized.empty()) return;
-  const auto most = *std::ranges::max(verdicts, {}, &model::CursorVerdict::pinned_bytes).pinned_bytes;
-  const auto slowest = select([&](const auto& verdict) { return verdict.pinned_bytes == most; });
-  const auto tie = make_slowest_cursor_tie(slowest, verdicts);
-  const auto by_slowest = freed_by(slowest);
-  const auto by_plan = freed_by(select(model::is_reclaimable));
-  for (auto& verdict : verdicts) verdict.topic_reclaimable_bytes = by_plan;
-  for (const auto i : sized) verdicts[i].reclaimable_bytes = 0;
-  for (const auto i : slowest) {
-    verdicts[i].reclaimable_bytes = by_slowest;
-    verdicts[i].tie = tie;
-  }
-  auto order = select([](const auto&) { return true; });
-  std::ranges::stable_sort(order, std::greater{}, [&](auto i) { return verdicts[i].pinned_bytes.value_or(0); });
-  const auto steps = retention::freed_from_segments(snapshot_, *topic_, order);
-  const auto by_all = freed_by(order);
-  std::int64_t by_slower = 0;
-  for (std::size_t i = 0; i < order.size(); ++i) {
-    verdicts[order[i]].freed_without_slower_cursors_bytes = by_slower;
-    verdicts[order[i]].freed_without_any_cursor_bytes = by_all;
-    if (!steps[i]) break;
-    by_slower += *steps[i];
-  }
-}
-
 void TopicEvaluator::fill_reclaimable() {
-  const auto verdict_at = [&](std::size_t i) -> model::CursorVerdict& {
-    return result_.cursors[trim_.cursor_indices[i]];
-  };
-  std::vector<std::size_t> reclaimable;
-  for (std::size_t i = 0; i < trim_.cursor_indices.size(); ++i) {
-    auto& verdict = verdict_at(i);
-    if (verdict.mark_delete) verdict.reclaimable_bytes = 0;
-    if (is_reclaimable(verdict)) reclaimable.push_back(i);
+  std::vector<model::CursorVerdict>& verdicts = result_.cursors;
+  std::vector<std::size_t> slowest;
+  result_.freed = {};
+  if (slowest_) {
+    result_.freed = retention::freed_by_removal(snapshot_, *topic_, trim_.topic, trim_.cursor_indices);
+    for (const std::size_t i : slowest_->cursors) slowest.push_back(trim_.cursor_indices[i]);
+  } else if (topic_->scalable && !topic_->has_untracked_cursors()) {
+    slowest = find_largest_backlogs(verdicts);
+    if (!slowest.empty()) result_.freed = retention::freed_by_removal(snapshot_, *topic_);
   }
-  auto slowest = slowest_->cursors;
-  for (auto& i : slowest) i = trim_.cursor_indices[i];
-  const auto tie = make_slowest_cursor_tie(slowest, result_.cursors);
-  const auto is_inactive = [&](std::size_t i) { return is_consumerless(result_.cursors[i].state); };
-  const bool retained = std::ranges::any_of(slowest, is_inactive) && is_kept_by_retention(trim_.topic);
-  for (const auto i : slowest) {
-    auto& verdict = result_.cursors[i];
-    if (verdict.mark_delete) verdict.reclaimable_bytes = slowest_->bytes;
-    verdict.kept_by_retention = retained && is_inactive(i);
+  if (result_.freed.chains.empty()) return;
+
+  const auto is_slowest = [&](std::size_t i) { return std::ranges::binary_search(slowest, i); };
+  const auto is_inactive = [&](std::size_t i) { return is_consumerless(verdicts[i].state); };
+  const model::FreedStorage by_slowest = result_.freed.without(is_slowest);
+  const model::FreedStorage together = result_.freed_without(model::is_reclaimable);
+  const auto tie = make_slowest_cursor_tie(slowest, verdicts);
+  const bool is_retained = slowest_ && by_slowest.known_bytes() == 0 && std::ranges::any_of(slowest, is_inactive) &&
+                           frees_without_retention(trim_.topic, *slowest_);
+  const bool has_offloaded = std::ranges::any_of(topic_->ledgers.list(), &model::Ledger::offloaded);
+  for (std::size_t i = 0; i < verdicts.size(); ++i) {
+    model::CursorVerdict& verdict = verdicts[i];
+    const model::FreedStorage own = is_slowest(i) ? by_slowest : model::FreedStorage{};
+    const bool is_placed = slowest_ ? verdict.mark_delete.has_value() : verdict.pinned_bytes.has_value();
+    if (is_placed && verdict.kind != model::CursorKind::kReader) verdict.reclaimable_bytes = own.known_bytes();
+    verdict.topic_reclaimable_bytes = together.known_bytes();
+    if (is_slowest(i)) verdict.tie = tie;
+    verdict.kept_by_retention = is_retained && is_slowest(i) && is_inactive(i);
     if (verdict.kept_by_retention) verdict.details.emplace_back("kept_by_retention", true);
-    verdict.tie = tie;
+    if (has_offloaded) {
+      verdict.offloaded =
+          model::OffloadedBytes{offloaded_or_zero(verdict).pinned, verdict.reclaimable_bytes > 0 ? own.offloaded_bytes : 0,
+                                together.known ? together.offloaded_bytes : 0};
+    }
+    if (!slowest_ || !is_reclaimable(verdict) || !together.known) continue;
+    // Tiered storage holds one copy.
+    if (model::effective_write_quorum(snapshot_, *topic_).value > 0)
+      verdict.details.emplace_back("topic_reclaimable_physical_bytes", together.offloaded_bytes + together.disk_bytes);
   }
-  const auto together = retention::bytes_freed_by_removing(trim_.topic, reclaimable);
-  for (auto& verdict : result_.cursors) verdict.topic_reclaimable_bytes = together;
-  fill_offloaded(trim_, reclaimable, result_.cursors);
-  fill_bytes_freed_by_removals();
-  if (reclaimable.empty() || !together) return;
-  const auto copies = model::effective_write_quorum(snapshot_, *topic_).value;
-  if (copies.value_or(0) < 1) return;
-  // Tiered storage holds one copy.
-  const std::int64_t offloaded = offloaded_or_zero(verdict_at(reclaimable.front())).topic_reclaimable;
-  const std::int64_t physical = offloaded + model::size_on_disk(snapshot_, *topic_, *together - offloaded);
-  for (const auto i : reclaimable) verdict_at(i).details.emplace_back("topic_reclaimable_physical_bytes", physical);
 }
 
 }  // namespace tidemark::detector

@@ -46,9 +46,7 @@ class TopicEvaluator {
   void fill_protections();
   // Computes the bytes freed by removing the slowest cursors, and by removing all cleanup candidates.
   void fill_reclaimable();
-  void fill_bytes_freed_by_removals();
   void project_topic_growth(const EvaluatedTopic& evaluated);
-  void estimate_scalable_topic_reclaimable();
   // Records which owner is responsible for the topic's backlog, and which for its acknowledged data.
   void assign_storage_to_teams();
 

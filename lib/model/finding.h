@@ -185,12 +185,6 @@ struct CursorVerdict {
   OptionalInt64 reclaimable_bytes;
   // Bytes freed on this topic or partition by removing all reclaimable subscriptions; see is_reclaimable().
   OptionalInt64 topic_reclaimable_bytes;
-  // Bytes that the broker would delete if every cursor that is slower than this one were removed. Computed only for
-  // topics with a cursor that appears in reports; see is_notable().
-  OptionalInt64 freed_without_slower_cursors_bytes;
-  // Bytes that the broker would delete if all of the topic's cursors were removed. Computed only for topics with a
-  // cursor that appears in reports.
-  OptionalInt64 freed_without_any_cursor_bytes;
   // The backlog's forecast growth, averaged over the next ten days. Set only if the backlog is older than a day and its
   // consumer is not known to run on a schedule.
   OptionalInt64 growth_bytes_per_day;

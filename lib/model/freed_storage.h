@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <optional>
 
 #include "base/json/json_writer.h"
 
@@ -17,6 +18,8 @@ struct FreedStorage {
   // Data in open ledgers, which is freed only after their next rollover. The other sizes do not include it.
   std::int64_t after_rollover_bytes = 0;
 
+  bool has_data() const { return bytes > 0 || after_rollover_bytes > 0; }
+  std::optional<std::int64_t> known_bytes() const { return known ? std::optional(bytes) : std::nullopt; }
   FreedStorage& operator+=(const FreedStorage& other);
   bool operator==(const FreedStorage&) const = default;
 };

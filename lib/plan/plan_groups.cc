@@ -55,7 +55,6 @@ std::vector<std::pair<results::Group, std::vector<PlannedRemoval>>> group_and_so
     return keys.find({std::string(results::topic_of(one)), std::string(one.cursor)});
   };
   results::GroupQuery query;
-  query.removes_only_listed = true;
   query.is_listed = [&](const auto& one) { return find(one) != keys.end(); };
   query.key_of = [&](const auto& one) {
     return query.is_listed(one) ? find(one)->second : std::string(results::group_of(one));
@@ -117,7 +116,7 @@ PlannedGroup make_planned_group(const results::Group& found, std::vector<Planned
   PlannedGroup group;
   group.ns = model::namespace_of(found.worst.topic);
   group.name = found.name();
-  group.frees = {found.frees_bytes.value_or(0), 0, found.frees_complete};
+  group.frees = found.frees.value();
   if (found.overlap) {
     // A plan lists the suspect and the idle members of a group separately.
     results::Overlap overlap = *found.overlap;
@@ -150,7 +149,7 @@ std::deque<PlannedRemoval> without_small_groups(std::deque<PlannedRemoval> remov
                                                 const results::Evaluation& evaluation, std::int64_t min_bytes) {
   std::deque<PlannedRemoval> large;
   for (auto& [found, members] : group_and_sort_by_size(std::move(removals), evaluation)) {
-    const bool is_large = found.rank_bytes >= min_bytes || !found.frees_complete;
+    const bool is_large = found.rank_bytes >= min_bytes || !found.frees.value().known;
     if (is_large) std::ranges::move(members, std::back_inserter(large));
   }
   return large;

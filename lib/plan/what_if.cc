@@ -11,7 +11,6 @@
 
 #include "base/json/json_writer.h"
 #include "base/units.h"
-#include "detector/storage/freed_in_order.h"
 #include "model/policies.h"
 
 namespace tidemark::plan {
@@ -57,10 +56,9 @@ ExpiringSubscription make_preview_entry(const results::Subscription& subscriptio
 }
 
 // Applies the policy to one partition of the topic that `entries` belong to.
-void preview_partition(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
-                       const detector::ExpirationPolicy& policy, const results::Topic& partition,
+void preview_partition(const detector::ExpirationPolicy& policy, const results::Topic& partition,
                        std::span<ExpiringSubscription> entries) {
-  std::vector<std::string_view> names;
+  std::vector<std::size_t> order;
   std::vector<ExpiringSubscription*> freeing;
   for (auto& entry : entries) {
     const auto* cursor = partition.find(entry.subscription);
@@ -75,12 +73,10 @@ void preview_partition(const model::Snapshot& snapshot, const results::Evaluatio
     // Compute freed bytes only for unprotected subscriptions that would expire immediately. Skip cursors without a
     // finding, because Tidemark rarely reads the ledger lists of healthy topics.
     if (expiry != Expiry::kNow || !is_finding(cursor->state) || entry.protection != model::Protection::kNone) continue;
-    names.push_back(cursor->cursor);
+    order.push_back(static_cast<std::size_t>(cursor - partition.cursors.data()));
     freeing.push_back(&entry);
   }
-  if (names.empty()) return;
-  const std::shared_ptr<const model::TopicView> view = evaluation.find_view(partition.name);
-  const auto freed = detector::freed_in_order(snapshot, view.get(), names);
+  const auto freed = partition.freed.in_order(order);
   for (std::size_t i = 0; i < freed.size(); ++i) freeing[i]->frees += freed[i];
 }
 
@@ -153,7 +149,7 @@ ExpirationPreview what_if(const model::Snapshot& snapshot, const results::Evalua
         entries.push_back(make_preview_entry(subscription, topic_expire));
     }
     for (const auto name : evaluation.partitions_of(subscriptions.front().topic))
-      preview_partition(snapshot, evaluation, policy, *evaluation.find_topic(name), entries);
+      preview_partition(policy, *evaluation.find_topic(name), entries);
     for (auto& entry : entries) add_to_preview(result, std::move(entry), max_entries);
   });
   for (const auto& section : kPreviewSections)

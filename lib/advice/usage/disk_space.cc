@@ -3,11 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
-#include <memory>
-#include <vector>
 
-#include "detector/storage/freed_in_order.h"
 
 namespace tidemark::advice {
 
@@ -24,17 +20,16 @@ std::string share_text(std::int64_t bytes, std::int64_t total) {
 }
 
 model::FreedStorage freed_without(const Situation& situation, const CursorSet& cursors) {
-  std::map<std::string_view, std::vector<std::string_view>> by_topic;
-  for (const auto& [topic, cursor] : cursors) by_topic[topic].push_back(cursor);
+  std::set<std::string_view> topics;
+  for (const auto& [topic, cursor] : cursors) topics.insert(topic);
   model::FreedStorage sum;
-  for (const auto& [topic, all_names] : by_topic) {
-    for (const std::string_view partition : situation.evaluation.partitions_of(topic)) {
-      const std::shared_ptr<const model::TopicView> view = situation.evaluation.find_view(partition);
-      if (!view->shadow_source.empty()) continue;  // it has no ledgers of its own
-      std::vector<std::string_view> names = all_names;
-      std::erase_if(names, [&](std::string_view name) { return model::find_cursor(*view, name) == nullptr; });
-      for (const model::FreedStorage& freed : detector::freed_in_order(situation.snapshot, view.get(), names))
-        sum += freed;
+  for (const std::string_view topic : topics) {
+    for (const std::string_view name : situation.evaluation.partitions_of(topic)) {
+      const results::TopicPtr partition = situation.evaluation.find_topic(name);
+      const auto is_removed = [&](const model::CursorVerdict& cursor) { return contains(cursors, cursor); };
+      const auto removed = std::ranges::find_if(partition->cursors, is_removed);
+      // A shadow topic has no ledgers of its own.
+      if (removed != partition->cursors.end() && !removed->on_shadow_topic) sum += partition->freed_without(is_removed);
     }
   }
   return sum;

@@ -35,7 +35,7 @@ inline bool contains(const CursorSet& cursors, const model::CursorVerdict& curso
   return cursors.contains({results::topic_of(cursor), cursor.cursor});
 }
 
-// Returns what is freed once `cursors` are removed or have caught up, calculated as a plan does.
+// Returns what is freed once `cursors` have caught up. For a removal, ask the planner.
 model::FreedStorage freed_without(const Situation& situation, const CursorSet& cursors);
 
 // Calls detector::predict_removal() for the situation's bookies.

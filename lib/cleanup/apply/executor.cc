@@ -16,7 +16,7 @@
 #include "cleanup/apply/execution_state.h"
 #include "cleanup/apply/live_topic.h"
 #include "cleanup/apply/recheck.h"
-#include "detector/storage/freed_in_order.h"
+#include "pulsar/retention/removal.h"
 #include "pulsar/internal_info.h"
 #include "pulsar/paths.h"
 
@@ -344,7 +344,7 @@ class TopicCleanup {
   // sizes in the plan are out of date if a subscription was kept or the topic has grown.
   void predict_freed_bytes(const model::Snapshot& snapshot, const model::TopicView& view) {
     const auto [order, outcomes] = removal_order(view);
-    const auto freed = detector::freed_in_order(snapshot, &view, order);
+    const auto freed = retention::freed_by_removal(snapshot, view).in_order(retention::indices_of(view, order));
     std::set<std::string_view> removed;
     model::FreedStorage by_removed;
     for (const auto& [index, outcome] : outcomes) {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/units.h"
-#include "detector/storage/freed_in_order.h"
+#include "pulsar/retention/removal.h"
 #include "history/cursor/eviction.h"
 #include "history/cursor/source.h"
 #include "model/policies.h"
@@ -295,7 +295,7 @@ model::FreedStorage RemovalTracker::freed_by(std::string_view subscription, cons
       const bool is_durable = cursor != nullptr && cursor->kind != model::CursorKind::kReader;
       if (is_durable && expected_removals_.contains(name)) order.push_back(name);
     }
-    const std::vector<model::FreedStorage> freed = detector::freed_in_order(snapshot, partition.get(), order);
+    const std::vector<model::FreedStorage> freed = retention::freed_by_removal(snapshot, *partition).in_order(retention::indices_of(*partition, order));
     known = {partition, {}};
     for (std::size_t i = 0; i < order.size(); ++i) known.by_subscription.emplace(order[i], freed[i]);
   }

@@ -16,7 +16,6 @@
 #include "model/policies.h"
 #include "model/results/topic.h"
 #include "model/results/totals.h"
-#include "model/results/trim_order.h"
 #include "model/states.h"
 
 namespace tidemark::detector {
@@ -62,7 +61,7 @@ Cause cause_of(const results::Topic& topic, const CursorVerdict& cursor, bool fi
   return fills_quota && cursor.holder ? Cause::kUnacknowledged : Cause::kLagging;
 }
 
-bool lacks_consumer(const CursorVerdict& cursor) { return category_of(cursor.cause) == model::Category::kNoConsumer; }
+bool holds_without_consumer(const CursorVerdict& cursor) { return category_of(cursor.cause) == model::Category::kNoConsumer; }
 bool has_named_cause(const CursorVerdict& cursor) { return names_cursor(cursor.cause); }
 
 // Divides the backlog of a partition whose slowest cursor needs attention. Several can need the same byte, and it
@@ -77,9 +76,9 @@ class BacklogDivider {
     const std::int64_t retained = bytes_that_retention_keeps();
     stored()[Cause::kRetainedBacklog] += retained;
     left_ -= retained;
-    if (const CursorVerdict* next = lacks_consumer(slowest_) ? slowest_remaining_cursor() : nullptr) {
+    if (const CursorVerdict* next = holds_without_consumer(slowest_) ? slowest_remaining_cursor() : nullptr) {
       const std::int64_t pinned = known_pinned_bytes(*next) - offloaded_or_zero(*next).pinned;
-      give(*next, std::min(bytes_left_without(results::lacks_consumer), pinned - retained));
+      give(*next, std::min(bytes_left_without(holds_without_consumer), pinned - retained));
     }
     give(slowest_, left_);
   }
@@ -88,8 +87,8 @@ class BacklogDivider {
   results::StoredBytes& stored() const { return topic_.totals.topics.stored; }
 
   // Returns the unassigned backlog that stays if the selected cursors are removed, or 0 if that is unknown.
-  std::int64_t bytes_left_without(const results::TrimOrder::IsRemoved& is_removed) const {
-    const std::optional<std::int64_t> freed = results::TrimOrder(topic_).freed_by(is_removed);
+  std::int64_t bytes_left_without(bool (*is_removed)(const CursorVerdict&)) const {
+    const std::optional<std::int64_t> freed = topic_.freed_without(is_removed).known_bytes();
     if (!freed) return 0;
     // The oldest data goes first: that in tiered storage, and the acknowledged start of the backlog's first ledger.
     const std::int64_t before_backlog = offloaded_or_zero(slowest_).pinned + stored()[Cause::kPartialLedger];
@@ -108,7 +107,7 @@ class BacklogDivider {
   const CursorVerdict* slowest_remaining_cursor() const {
     const CursorVerdict* slowest = nullptr;
     for (const CursorVerdict& cursor : topic_.cursors) {
-      if (cursor.kind == CursorKind::kReader || lacks_consumer(cursor)) continue;
+      if (cursor.kind == CursorKind::kReader || holds_without_consumer(cursor)) continue;
       if (slowest == nullptr || known_pinned_bytes(cursor) > known_pinned_bytes(*slowest)) slowest = &cursor;
     }
     return slowest;
@@ -140,7 +139,7 @@ void assign_backlog(const EvaluatedTopic& c, std::span<const model::Finding> fin
   const bool has_holder = std::ranges::any_of(topic.cursors, has_named_cause);
   if (const CursorVerdict* slowest = has_holder ? slowest_cursor(topic.cursors) : nullptr;
       slowest != nullptr && has_named_cause(*slowest)) {
-    topic.totals.pinned = results::PinnedTotals::of_topic(topic.cursors);
+    topic.totals.pinned = results::PinnedTotals::of_topic(topic);
     BacklogDivider(c, topic, *slowest).divide();
     for (CursorVerdict& cursor : topic.cursors) {
       if (cursor.held) cursor.held = model::HeldBytes{cursor.held->bytes, totals.disk_bytes_of(cursor.held->bytes)};

@@ -46,7 +46,7 @@ void Builder::add(TopicRow row) {
 const TopicRow& Builder::add(Topic& topic, model::TopicView&& view) {
   assert(std::ranges::is_sorted(topic.cursors, {}, &model::CursorVerdict::cursor));
   Totals& totals = topic.totals;
-  totals.pinned = PinnedTotals::of_topic(topic.cursors);
+  totals.pinned = PinnedTotals::of_topic(topic);
   totals.subscriptions = {};
   for (const model::CursorVerdict& cursor : topic.cursors) totals.subscriptions.add(cursor);
   totals.cursors = totals.subscriptions.by_state;
@@ -95,7 +95,7 @@ void Builder::add_partitioned_topic(std::span<const std::size_t> partitions, Tot
       if (std::ranges::none_of(subscriptions, differs_by_partition)) return;
       of_topic.pinned = {};
       for (const auto partition : partitions)
-        of_topic.pinned += PinnedTotals::of_topic(out_.find_topic(rows[partition].name())->cursors, subscriptions);
+        of_topic.pinned += PinnedTotals::of_topic(*out_.find_topic(rows[partition].name()), subscriptions);
     });
   }
   storage_.add_topic(topic, of_topic.topics.stored);

@@ -7,7 +7,6 @@
 #include <tuple>
 
 #include "model/name_glob.h"
-#include "model/results/trim_order.h"
 
 namespace tidemark::results {
 namespace {
@@ -58,16 +57,8 @@ void add_member(Group& group, const Subscription& member, bool is_listed, TimeMs
 // Subscriptions of one topic, by name.
 using Members = std::map<std::string_view, const Subscription*>;
 
-// Returns the bytes freed by removing the reclaimable `members`, or nullopt if there is none.
-std::optional<std::int64_t> freed_by_reclaimable(const TrimOrder& order, const Members& members) {
-  if (std::ranges::none_of(members, [](const auto& member) { return is_reclaimable(*member.second); })) return {};
-  return order.freed_by([&](const auto& cursor) {
-    return members.contains(cursor.cursor) && is_reclaimable(*members.at(cursor.cursor));
-  });
-}
-
 // Returns how many bytes a group's members pin on one partition, and how many of those are reclaimable.
-PinnedTotals sizes_on_partition(const Topic& partition, const TrimOrder& order, const Members& members) {
+PinnedTotals sizes_on_partition(const Topic& partition, const Members& members) {
   PinnedTotals sizes;
   for (const auto& [name, member] : members) {
     const auto* cursor = partition.find(name);
@@ -76,10 +67,12 @@ PinnedTotals sizes_on_partition(const Topic& partition, const TrimOrder& order, 
     sizes.include_pinned(*cursor);
     if (member->partitions.unsized) sizes.pinned_complete = false;
   }
-  sizes.reclaimable_bytes = freed_by_reclaimable(order, members);
-  // The freed bytes come from tiered storage first, because the oldest ledgers are both offloaded and deleted first.
-  sizes.offloaded.reclaimable =
-      std::min(sizes.reclaimable_bytes.value_or(0), partition.totals.pinned.offloaded.reclaimable);
+  if (std::ranges::none_of(members, [](const auto& member) { return is_reclaimable(*member.second); })) return sizes;
+  const model::FreedStorage freed = partition.freed_without([&](const model::CursorVerdict& cursor) {
+    return members.contains(cursor.cursor) && is_reclaimable(*members.at(cursor.cursor));
+  });
+  sizes.reclaimable_bytes = freed.known_bytes();
+  sizes.offloaded.reclaimable = freed.known ? freed.offloaded_bytes : 0;
   return sizes;
 }
 
@@ -88,8 +81,7 @@ void add_topic(const Evaluation& evaluation, std::string_view topic, const std::
   std::map<Group*, PinnedTotals> on_topic;
   for (const auto name : evaluation.partitions_of(topic)) {
     const auto partition = evaluation.find_topic(name);
-    const TrimOrder order(*partition);
-    for (const auto& [group, members] : groups) on_topic[group] += sizes_on_partition(*partition, order, members);
+    for (const auto& [group, members] : groups) on_topic[group] += sizes_on_partition(*partition, members);
   }
   for (const auto& [group, sizes] : on_topic) {
     group->pinned += sizes;
@@ -111,14 +103,18 @@ using RemovedSubscriptions = std::map<std::string_view, Group*>;
 // that pin the same ledgers.
 class JointRemoval {
  public:
-  void add(const Topic& partition, const TrimOrder& order, const RemovedSubscriptions& to_remove) {
-    const auto joint = order.freed_by([&](const auto& cursor) { return to_remove.contains(cursor.cursor); });
+  void add(const Topic& partition, const RemovedSubscriptions& to_remove) {
+    const auto is_removed = [&](const model::CursorVerdict& cursor) { return to_remove.contains(cursor.cursor); };
+    const auto joint = partition.freed_without(is_removed).known_bytes();
     std::map<Group*, std::int64_t> dependent_bytes_by_group;
-    for (const auto& cursor : partition.cursors) {
-      if (!to_remove.contains(cursor.cursor)) continue;
+    const std::vector<std::int64_t> dependent = partition.freed.dependent_bytes(
+        partition.cursors.size(), [&](std::size_t i) { return is_removed(partition.cursors[i]); });
+    for (std::size_t i = 0; i < partition.cursors.size(); ++i) {
+      const model::CursorVerdict& cursor = partition.cursors[i];
+      if (!is_removed(cursor)) continue;
+      const bool has_steps = joint && !partition.freed.chains.empty();
       auto& dependent_bytes = dependent_bytes_by_group[to_remove.at(cursor.cursor)];
-      dependent_bytes = std::max(dependent_bytes, joint ? *joint - cursor.freed_without_slower_cursors_bytes.value_or(0)
-                                                        : known_pinned_bytes(cursor));
+      dependent_bytes = std::max(dependent_bytes, has_steps ? dependent[i] : joint.value_or(known_pinned_bytes(cursor)));
     }
     std::shared_ptr<OverlappingGroups> merged;
     for (const auto& [group, dependent_bytes] : dependent_bytes_by_group) {
@@ -171,15 +167,14 @@ class JointRemoval {
 };
 
 // For each group, computes the bytes that would be freed on one partition if only that group were removed. Adds the
-// result to Group::frees_bytes.
-void add_bytes_freed_per_group(const TrimOrder& order, const RemovedSubscriptions& to_remove) {
+// result to Group::frees.
+void add_bytes_freed_per_group(const Topic& partition, const RemovedSubscriptions& to_remove) {
   std::map<Group*, std::set<std::string_view>> members;
   for (const auto& [name, group] : to_remove) members[group].insert(name);
   for (const auto& entry : members) {
     auto& group = *entry.first;
-    const auto freed = order.freed_by([&](const auto& cursor) { return entry.second.contains(cursor.cursor); });
-    group.frees_bytes = plus(group.frees_bytes, freed);
-    if (!freed) group.frees_complete = false;
+    if (!group.frees) group.frees.emplace();
+    *group.frees += partition.freed_without([&](const auto& cursor) { return entry.second.contains(cursor.cursor); });
   }
 }
 
@@ -230,16 +225,14 @@ std::vector<Group> ranked_groups(const Evaluation& evaluation, const GroupQuery&
       if (found == groups.end()) continue;
       auto& group = found->second;
       if (query.is_listed(one)) listed[one.cursor] = to_remove[one.cursor] = &group;
-      if (query.removes_only_listed) continue;
-      if (group.listed == 0 && could_be_removed(one)) to_remove[one.cursor] = &group;
+      if (group.listed == 0 && query.is_listed_by_name(one)) to_remove[one.cursor] = &group;
     }
     if (to_remove.empty()) return;
     for (const auto name : evaluation.partitions_of(subscriptions.front().topic)) {
       const auto partition = evaluation.find_topic(name);
-      const TrimOrder order(*partition);
-      add_bytes_freed_per_group(order, to_remove);
-      of_listed.add(*partition, order, listed);
-      with_idle.add(*partition, order, to_remove);
+      add_bytes_freed_per_group(*partition, to_remove);
+      of_listed.add(*partition, listed);
+      with_idle.add(*partition, to_remove);
     }
   });
   for (auto& [key, group] : groups) {
@@ -248,7 +241,7 @@ std::vector<Group> ranked_groups(const Evaluation& evaluation, const GroupQuery&
     auto& removal =
         2 * of_listed.bytes_depending_on(group) >= with_idle.bytes_depending_on(group) ? of_listed : with_idle;
     group.overlap = removal.overlap_of(group);
-    group.rank_bytes = group.frees_bytes ? removal.bytes_depending_on(group) : group.pinned.pinned_bytes.value_or(0);
+    group.rank_bytes = group.frees_bytes() ? removal.bytes_depending_on(group) : group.pinned.pinned_bytes.value_or(0);
   }
   std::vector<Group> ranked;
   ranked.reserve(groups.size());
@@ -259,10 +252,9 @@ std::vector<Group> ranked_groups(const Evaluation& evaluation, const GroupQuery&
 
 Group make_single_member_group(const Subscription& subscription, TimeMs now) {
   Group group;
-  add_member(group, subscription, is_plannable(subscription), now);
+  add_member(group, subscription, /*is_listed=*/false, now);
   group.pinned.pinned_bytes = plus(subscription.pinned_bytes, subscription.min_pinned_bytes);
   group.pinned.pinned_complete = !subscription.partitions.unsized;
-  if (lacks_consumer(subscription)) group.frees_bytes = subscription.reclaimable_bytes;
   group.growth_bytes_per_day = subscription.growth_bytes_per_day;
   if (is_notable(subscription)) group.rank_bytes = known_pinned_bytes(subscription);
   return group;

@@ -32,6 +32,10 @@ struct Group {
   // Returns the group's name pattern, such as "web-*". For a group with one subscription, returns the subscription's
   // name, unless that name could be mistaken for a pattern.
   std::string_view name() const;
+  // Returns the known part of `frees`, or nullopt if there is none.
+  std::optional<std::int64_t> frees_bytes() const {
+    return frees && (frees->known || frees->bytes > 0) ? std::optional(frees->bytes) : std::nullopt;
+  }
 
   Subscription worst;      // the most urgent member; see compare_urgency()
   StateCounts members;     // the number of members in each state
@@ -61,13 +65,11 @@ struct Group {
 
   // The fields below are set by ranked_groups(), but not by find_groups().
 
-  // Bytes that would be freed by removing the group's subscriptions that are in the cleanup plan. If none is in the
-  // plan, all members for which could_be_removed() is true count instead. For an ungrouped subscription, it is set only
-  // if lacks_consumer() is true.
-  std::optional<std::int64_t> frees_bytes;
-  bool frees_complete = true;  // false if `frees_bytes` leaves out a partition
+  // What removing only the members that the plan lists frees. If it lists none, those that a plan for the group's name
+  // lists count instead. Empty if neither lists any.
+  std::optional<model::FreedStorage> frees;
   std::optional<Overlap> overlap;
-  // The size by which groups are sorted: `frees_bytes`, plus the bytes that are freed only if the overlapping groups
+  // The size by which groups are sorted: `frees`, plus the bytes that are freed only if the overlapping groups
   // are removed too. Falls back to the pinned bytes if the freed bytes are unknown.
   std::int64_t rank_bytes = 0;
 };
@@ -80,10 +82,10 @@ struct GroupQuery {
   // If set, it is called for each matching subscription that is in no group.
   std::function<void(const Subscription&)> ungrouped = {};
   std::size_t max_groups = SIZE_MAX;
-  // Selects the members that a cleanup plan lists.
-  std::function<bool(const Subscription&)> is_listed = model::is_plannable;
-  // If true, no size or overlap assumes the removal of a subscription that the plan does not list.
-  bool removes_only_listed = false;
+  // The planner's decisions; see plan::Removable. They select the members that the default plan lists, and those that a
+  // plan for their name lists.
+  std::function<bool(const Subscription&)> is_listed = [](const auto&) { return false; };
+  std::function<bool(const Subscription&)> is_listed_by_name = is_listed;
   // Subscriptions of a namespace that have the same key form a group. An empty key means no group.
   std::function<std::string(const Subscription&)> key_of = [](const auto& one) { return std::string(group_of(one)); };
 };

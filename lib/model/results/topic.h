@@ -5,11 +5,13 @@
 #include <string>
 #include <string_view>
 #include <vector>
+#include <functional>
 
 #include "model/finding.h"
 #include "model/results/forecast.h"
 #include "model/results/totals.h"
 #include "model/snapshot.h"
+#include "model/freed_by_removal.h"
 
 namespace tidemark::results {
 
@@ -23,12 +25,15 @@ struct StorageOwners {
 struct Topic {
   // Returns the verdict of the cursor with this name, or nullptr.
   const model::CursorVerdict* find(std::string_view cursor) const;
+  // Returns what is freed if the selected cursors are removed, or have caught up.
+  model::FreedStorage freed_without(const std::function<bool(const model::CursorVerdict&)>& is_removed) const;
 
   std::string_view name;
   model::Loaded loaded = model::Loaded::kUnknown;
   Totals totals;
   StorageOwners owners;
   std::vector<model::CursorVerdict> cursors;  // sorted by name, like model::TopicView::cursors
+  model::FreedByRemoval freed = {};           // empty if all cursors are healthy and have a consumer
   bool has_own_projection = false;            // the forecast counts the topic individually
   // The inputs for forecasting the topic's size. Set only if `has_own_projection` and there is enough data: the publish
   // rate must be known, and the topic must have ledger close times or a growing backlog.

@@ -131,6 +131,7 @@ TopicRow::TopicRow(const Topic& topic, model::TopicView&& view, TimeMs evaluated
   for (const CursorVerdict& verdict : topic.cursors) out.write(verdict.cursor);
   out.write(topic.loaded);
   write_verdicts(topic.cursors, evaluated_ms, out);
+  out.write(topic.freed);
   out.write(topic.has_own_projection);
   if (topic.projection) out.write(*topic.projection);
   const auto view_offset = static_cast<ViewOffset>(out.bytes().size());
@@ -176,6 +177,7 @@ void TopicRow::unpack(TimeMs now, Topic& topic) const {
     if (now != evaluated_ms) advance_verdict(verdict, evaluated_ms, now);
   }
   restore_tie(topic.cursors);
+  in.read(topic.freed);
   in.read(topic.has_own_projection);
   topic.projection.reset();
   if (flags_.has_projection) in.read(topic.projection.emplace());

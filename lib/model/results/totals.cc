@@ -6,6 +6,7 @@
 
 #include "base/rounded.h"
 #include "base/sorted.h"
+#include "model/results/topic.h"
 
 namespace tidemark::results {
 namespace {
@@ -59,46 +60,40 @@ void PinnedTotals::include_pinned(const CursorVerdict& cursor) {
   offloaded.pinned = std::max(offloaded.pinned, offloaded_or_zero(cursor).pinned);
 }
 
-PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
-                                    std::span<const CursorVerdict> subscriptions) {
+PinnedTotals PinnedTotals::of_topic(const Topic& topic, std::span<const CursorVerdict> subscriptions) {
+  const auto is_removed = [&](const CursorVerdict& cursor) {
+    const auto* merged = find_sorted(subscriptions, cursor.cursor, &CursorVerdict::cursor);
+    return is_reclaimable(merged != nullptr ? *merged : cursor);
+  };
   PinnedTotals sum;
   bool has_reclaimable = false;
-  // Set if the cleanup plan removes a cursor here only because of its subscription's state on another partition. This
-  // partition's `topic_reclaimable_bytes` was computed without that removal, and is corrected below.
-  const CursorVerdict* uncounted = nullptr;
-  auto max_reclaimable = INT64_MAX;
-  for (const auto& cursor : cursors) {
+  // A verdict's `topic_reclaimable_bytes` ignores the other partitions, whose state can add or keep a subscription.
+  bool removes_more = false;
+  bool keeps_more = false;
+  for (const auto& cursor : topic.cursors) {
     if (cursor.kind == CursorKind::kReader) continue;
     if (cursor.stale) sum.stale_topics = 1;
     if (!cursor.pinned_bytes && cursor.state != State::kOk) sum.pinned_complete = false;
     sum.include_pinned(cursor);
     sum.offloaded.reclaimable = std::max(sum.offloaded.reclaimable, offloaded_or_zero(cursor).topic_reclaimable);
     sum.reclaimable_bytes = std::max(sum.reclaimable_bytes, cursor.topic_reclaimable_bytes.get());
-    const auto* merged = find_sorted(subscriptions, cursor.cursor, &CursorVerdict::cursor);
-    const auto& subscription = merged != nullptr ? *merged : cursor;
-    if (!is_reclaimable(subscription)) {
-      // The cleanup plan keeps this cursor, so only the data before its position can be freed. On a non-partitioned
-      // topic, `topic_reclaimable_bytes` already accounts for that.
-      if (&subscription == &cursor) continue;
-      const auto limit = cursor.freed_without_slower_cursors_bytes.value_or(is_reclaimable(cursor) ? 0 : INT64_MAX);
-      max_reclaimable = std::min(max_reclaimable, limit);
+    if (!is_removed(cursor)) {
+      keeps_more = keeps_more || is_reclaimable(cursor);
       continue;
     }
     has_reclaimable = true;
-    if (!is_reclaimable(cursor) && cursor.freed_without_slower_cursors_bytes) uncounted = &cursor;
+    removes_more = removes_more || !is_reclaimable(cursor);
     if (last_known_state(cursor) == State::kAbandoned)
       sum.oldest_abandoned_ms = earlier_of(sum.oldest_abandoned_ms, cursor.inactivity.since_ms);
   }
-  if (uncounted != nullptr) {
-    sum.reclaimable_bytes =
-        max_reclaimable < INT64_MAX ? max_reclaimable : uncounted->freed_without_any_cursor_bytes.get();
-    sum.offloaded.reclaimable =
-        std::max(sum.offloaded.reclaimable, std::min(sum.offloaded.pinned, sum.reclaimable_bytes.value_or(0)));
+  if ((removes_more || keeps_more) && !topic.freed.chains.empty()) {
+    const model::FreedStorage freed = topic.freed_without(is_removed);
+    sum.reclaimable_bytes = freed.known_bytes();
+    sum.offloaded.reclaimable = freed.offloaded_bytes;
+  } else if (keeps_more && sum.reclaimable_bytes) {
+    sum.reclaimable_bytes = sum.offloaded.reclaimable = 0;
   }
   if (has_reclaimable && !sum.reclaimable_bytes) sum.topics_with_unknown_reclaimable = 1;
-  if (sum.reclaimable_bytes > max_reclaimable) sum.reclaimable_bytes = max_reclaimable;
-  // Cap the offloaded bytes too, because they are a part of the reclaimable bytes.
-  sum.offloaded.reclaimable = std::min(sum.offloaded.reclaimable, max_reclaimable);
   return sum;
 }
 

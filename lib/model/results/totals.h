@@ -13,6 +13,8 @@
 
 namespace tidemark::results {
 
+struct Topic;
+
 // Adds two optional values. The result is empty only if both are empty.
 inline std::optional<std::int64_t> plus(std::optional<std::int64_t> a, std::optional<std::int64_t> b) {
   if (!a || !b) return a ? a : b;
@@ -99,8 +101,7 @@ struct PinnedTotals {
   // Returns the totals for one topic or partition. Its cursors pin overlapping data, so the largest value counts, not
   // the sum. For a partition, also pass `subscriptions`, merged over all partitions and sorted by name. They are needed
   // because a cleanup plan removes a subscription from all partitions or from none.
-  static PinnedTotals of_topic(std::span<const model::CursorVerdict> cursors,
-                               std::span<const model::CursorVerdict> subscriptions = {});
+  static PinnedTotals of_topic(const Topic& topic, std::span<const model::CursorVerdict> subscriptions = {});
   // Sets `pinned_bytes` to the larger of its value and the pinned bytes of `cursor`, a cursor of the same topic. Sets
   // it to 0 for a shadow topic, which stores no data of its own.
   void include_pinned(const model::CursorVerdict& cursor);

@@ -68,12 +68,16 @@ void protect_readers(const model::Snapshot& snapshot, const model::TopicView& vi
     if (to_be_removed[cursor_indices[i]]) removed.push_back(i);
   }
   // Predict the deletion again as if the slowest reader were durable. If less is freed, the reader would lose messages.
-  const auto freed = bytes_freed_by_removing(topic, removed);
+  const auto freed_bytes = [&] {
+    const auto is_removed = [&](std::size_t i) { return std::ranges::binary_search(removed, i); };
+    return freed_from_closed_ledgers(topic).without(is_removed).known_bytes();
+  };
+  const auto freed = freed_bytes();
   const auto bound = first_needed_ledger_without(topic, removed);
   topic.durable.push_back(view.ledgers.normalise(*slowest_reader));
   const bool passed =
       first_needed_ledger(topic, topic.durable.back()) >= std::min(bound, view.ledgers.list().back().id);
-  if (passed || (freed && freed == bytes_freed_by_removing(topic, removed))) return;
+  if (passed || (freed && freed == freed_bytes())) return;
   for (const auto i : removed) {
     if (first_needed_ledger(topic, topic.durable[i]) < std::min(bound, view.ledgers.list().back().id))
       protections[cursor_indices[i]].insert(Protection::kReader);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cassert>
 #include <limits>
-#include <set>
 #include <utility>
 
 #include "model/version.h"
@@ -90,40 +89,17 @@ void for_each_closed_ledger(const Topic& topic, std::int64_t bound, Visitor visi
   }
 }
 
-// Predicts the bytes that the broker deletes when the slowest cursor position moves. Walks the ledgers at most once.
-class TrimForecast {
- public:
-  explicit TrimForecast(const Topic& topic) : topic_(topic) {}
-
-  // Returns the bytes freed when the slowest cursor position moves from ledger `from` to ledger `to`. If it passes no
-  // closed ledger, the result is 0 even when the retention policy is unknown.
-  std::optional<std::int64_t> freed(std::int64_t from, std::int64_t to) {
-    const auto& ledgers = *topic_.ledgers;
-    if (ledgers.empty()) return std::nullopt;
-    const auto first = ledgers.list().size() - ledgers.starting_at(from).size();
-    const auto end = ledgers.list().size() - ledgers.starting_at(std::min(to, first_undeletable_ledger(topic_))).size();
-    if (first >= end) return 0;
-    if (deletable_sums_.empty()) compute_deletable_sums();
-    return end < deletable_sums_.size() ? std::optional(deletable_sums_[end] - deletable_sums_[first]) : std::nullopt;
-  }
-
- private:
-  void compute_deletable_sums() {
-    deletable_sums_.reserve(topic_.ledgers->list().size() + 1);
-    deletable_sums_.push_back(0);
-    if (!topic_.retention) return;
-    for_each_closed_ledger(topic_, kNoCursor, [this](const model::Ledger& ledger, std::optional<bool> deletable) {
-      if (!deletable) return;
-      const bool counts = *deletable && (ledger.offloaded || !topic_.offloaded_only);
-      deletable_sums_.push_back(deletable_sums_.back() + (counts ? *ledger.bytes : 0));
-    });
-  }
-
-  const Topic& topic_;
-  // deletable_sums_[i] is the deletable size of the oldest i ledgers. Stops at the first ledger for which that is
-  // unknown.
-  std::vector<std::int64_t> deletable_sums_;
-};
+// Returns the deletable data among the oldest i ledgers, for each i up to the first ledger for which that is unknown.
+std::vector<model::FreedStorage> deletable_sums(const Topic& topic) {
+  std::vector<model::FreedStorage> sums(1);
+  if (!topic.retention) return sums;
+  for_each_closed_ledger(topic, kNoCursor, [&](const model::Ledger& ledger, std::optional<bool> deletable) {
+    if (!deletable) return;
+    const std::int64_t bytes = *deletable ? *ledger.bytes : 0;
+    sums.push_back({sums.back().bytes + bytes, sums.back().offloaded_bytes + (ledger.offloaded ? bytes : 0)});
+  });
+  return sums;
+}
 
 bool all_caught_up(const Topic& topic) {
   return std::all_of(topic.durable.begin(), topic.durable.end(),
@@ -171,19 +147,13 @@ std::int64_t oldest_needed_ledger(const Topic& topic) { return first_needed_ledg
 SlowestCursors find_slowest_cursors(const Topic& topic) {
   SlowestCursors found;
   auto lowest = kNoCursor;
-  auto next = kNoCursor;
   for (std::size_t i = 0; i < topic.durable.size(); ++i) {
     const auto bound = first_needed_ledger(topic, topic.durable[i]);
-    if (bound < lowest) {
-      next = std::exchange(lowest, bound);
-      found.cursors.clear();
-    } else if (bound > lowest) {
-      next = std::min(next, bound);
-    }
+    if (bound < lowest) found.cursors.clear();
+    lowest = std::min(lowest, bound);
     if (bound == lowest) found.cursors.push_back(i);
   }
   found.bound = lowest;
-  found.bytes = TrimForecast(topic).freed(lowest, next);
   return found;
 }
 
@@ -197,34 +167,31 @@ std::int64_t first_needed_ledger_without(const Topic& topic, const std::vector<s
   return remaining;
 }
 
-std::optional<std::int64_t> bytes_freed_by_removing(const Topic& topic, const std::vector<std::size_t>& removed) {
-  if (removed.empty() && !topic.ledgers->empty()) return 0;
-  return TrimForecast(topic).freed(oldest_needed_ledger(topic), first_needed_ledger_without(topic, removed));
-}
-
-std::vector<std::optional<std::int64_t>> freed_in_order(const Topic& topic, const std::vector<std::size_t>& order) {
-  std::multiset<std::int64_t> bounds;
-  for (const auto& position : topic.durable) bounds.insert(first_needed_ledger(topic, position));
-  const auto bound = [&bounds] { return bounds.empty() ? kNoCursor : *bounds.begin(); };
-  TrimForecast forecast(topic);
-  std::vector<std::optional<std::int64_t>> sizes;
-  for (const auto index : order) {
-    const auto before = bound();
-    bounds.erase(bounds.find(first_needed_ledger(topic, topic.durable[index])));
-    sizes.push_back(forecast.freed(before, bound()));
+model::FreedByRemoval freed_from_closed_ledgers(const Topic& topic) {
+  const model::Ledgers& ledgers = *topic.ledgers;
+  if (ledgers.empty()) return {};
+  const auto ledgers_before = [&](std::int64_t bound) {
+    return ledgers.list().size() - ledgers.starting_at(std::min(bound, first_undeletable_ledger(topic))).size();
+  };
+  std::vector<std::pair<std::size_t, std::size_t>> slowest_first;  // the ledgers that a cursor has passed, and its index
+  for (std::size_t i = 0; i < topic.durable.size(); ++i)
+    slowest_first.emplace_back(ledgers_before(first_needed_ledger(topic, topic.durable[i])), i);
+  std::ranges::sort(slowest_first);
+  model::FreedByRemoval freed;
+  model::FreedByRemoval::Chain& chain = freed.chains.emplace_back();
+  std::vector<model::FreedStorage> sums;
+  for (std::size_t i = 0; i < slowest_first.size(); ++i) {
+    const auto [from, cursor] = slowest_first[i];
+    const std::size_t to = i + 1 < slowest_first.size() ? slowest_first[i + 1].first : ledgers_before(kNoCursor);
+    chain.push_back({cursor});
+    // A step that passes no closed ledger frees nothing, even if the retention policy is unknown.
+    if (from == to) continue;
+    if (sums.empty()) sums = deletable_sums(topic);
+    chain.back().frees = to < sums.size() ? model::FreedStorage{sums[to].bytes - sums[from].bytes,
+                                                                sums[to].offloaded_bytes - sums[from].offloaded_bytes}
+                                          : model::kUnknownSize;
   }
-  return sizes;
-}
-
-std::vector<std::optional<std::int64_t>> freed_by_removing_slower_cursors(const Topic& topic,
-                                                                          const std::vector<std::size_t>& cursors) {
-  const auto slowest = oldest_needed_ledger(topic);
-  TrimForecast forecast(topic);
-  std::vector<std::optional<std::int64_t>> sizes;
-  sizes.reserve(cursors.size());
-  for (const auto index : cursors)
-    sizes.push_back(forecast.freed(slowest, first_needed_ledger(topic, topic.durable[index])));
-  return sizes;
+  return freed;
 }
 
 UnpinnedBytes classify_unpinned_bytes(const Topic& topic) {

@@ -14,6 +14,7 @@
 #include "model/ledgers.h"
 #include "model/position.h"
 #include "model/snapshot.h"
+#include "model/freed_by_removal.h"
 
 namespace tidemark::retention {
 
@@ -44,33 +45,17 @@ struct Topic {
   // last ledger is closed with a new timestamp, and cursors skip fully acknowledged ledgers. Predictions omit the last
   // ledger if its size is unknown. False for a terminated topic, because a load opens no new ledger there.
   bool unloaded = false;
-  bool offloaded_only = false;  // if true, predictions count only ledgers in tiered storage
 };
-
-// Returns a copy of `topic` for which the predictions of freed bytes count only ledgers in tiered storage.
-inline Topic offloaded_part(Topic topic) {
-  topic.offloaded_only = true;
-  return topic;
-}
 
 // A topic's slowest cursors, which all need the same oldest ledger. No storage is freed until all of them are removed.
 struct SlowestCursors {
   std::vector<std::size_t> cursors;   // the slowest cursors, as ascending indices into Topic::durable
-  std::optional<std::int64_t> bytes;  // bytes freed by removing all of the slowest cursors; empty if unknown
   std::int64_t bound = 0;             // ID of the first ledger that the slowest cursors need
 };
-// Finds the topic's slowest cursors and the bytes freed by removing them all.
 SlowestCursors find_slowest_cursors(const Topic& topic);
 
-// Returns the bytes freed by removing all cursors in `removed`, which must be sorted.
-std::optional<std::int64_t> bytes_freed_by_removing(const Topic& topic, const std::vector<std::size_t>& removed);
-
-// Returns the bytes freed at each step if the cursors in `order` are removed one by one. No cursor may appear twice.
-std::vector<std::optional<std::int64_t>> freed_in_order(const Topic& topic, const std::vector<std::size_t>& order);
-
-// Returns, for each of `cursors`, the bytes freed by removing all cursors that are slower than it.
-std::vector<std::optional<std::int64_t>> freed_by_removing_slower_cursors(const Topic& topic,
-                                                                          const std::vector<std::size_t>& cursors);
+// Returns the chain of the closed ledgers, without disk sizes. For a whole topic, call freed_by_removal().
+model::FreedByRemoval freed_from_closed_ledgers(const Topic& topic);
 
 // Returns the first ledger ID still needed after removing the cursors in `removed` (sorted), or INT64_MAX if no cursor
 // remains.

@@ -40,7 +40,7 @@ std::vector<std::string> value_cells(const results::Group& group, TimeMs now) {
           group.backlog_age_ms > 0 ? at_least + format_duration(Duration{*group.backlog_age_ms}) : "-",
           group.growth_bytes_per_day > 0 ? "+" + bytes_text(group.growth_bytes_per_day) : "",
           size_cell(group, group.pinned.pinned_bytes, group.pinned.pinned_complete),
-          size_cell(group, group.frees_bytes, group.frees_complete)};
+          size_cell(group, group.frees_bytes(), !group.frees || group.frees->known)};
 }
 
 std::string place_text(const results::Group& group) {

@@ -1,6 +1,7 @@
 #include "pulsar/retention/pins.h"
 #include "pulsar/retention/reclaim.h"
 #include "support/catch.h"
+#include "unit/pulsar/retention/reclaimable.h"
 
 namespace documented_example_test {
 
@@ -20,13 +21,13 @@ TEST_CASE("pinned and reclaimable bytes match the example in docs/detection.md")
   CHECK(retention::measure_pinned(ledgers, topic.durable[0]).bytes == 330 * kMiB);
   CHECK(retention::measure_pinned(ledgers, topic.durable[1]).bytes == 200 * kMiB);
   CHECK(retention::measure_pinned(ledgers, topic.durable[2]).bytes == 40 * kMiB);
-  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0}) == 100 * kMiB);
-  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{1}) == 0);
-  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{2}) == 0);
-  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 300 * kMiB);
+  CHECK(testing::bytes_freed_by_removing(topic, /*removed=*/{0}) == 100 * kMiB);
+  CHECK(testing::bytes_freed_by_removing(topic, /*removed=*/{1}) == 0);
+  CHECK(testing::bytes_freed_by_removing(topic, /*removed=*/{2}) == 0);
+  CHECK(testing::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 300 * kMiB);
 
   topic.retention = model::Retention{.minutes = -1, .megabytes = 200};
-  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 100 * kMiB);
+  CHECK(testing::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 100 * kMiB);
 }
 
 }  // namespace documented_example_test

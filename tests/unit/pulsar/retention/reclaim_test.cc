@@ -51,12 +51,12 @@ TEST_CASE("removing the only cursor frees all closed ledgers but not the open le
 TEST_CASE("sequential removals free the same total as a combined removal") {
   using Expected = std::vector<std::optional<std::int64_t>>;
   const auto topic = with_cursors_at({Position{1, 3}, Position{3, 5}, Position{1, 7}, Position{5, 4}});
-  CHECK(retention::freed_in_order(topic, /*order=*/{0, 2, 1}) == Expected{0, 2 * kMb, 2 * kMb});
-  CHECK(retention::freed_in_order(topic, /*order=*/{1, 0, 2}) == Expected{0, 0, 4 * kMb});
-  CHECK(retention::freed_in_order(topic, /*order=*/{0, 1, 2, 3}) == Expected{0, 0, 4 * kMb, 0});
-  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1, 2}) == 4 * kMb);
-  CHECK(retention::freed_in_order(with_cursors_at({Position{1, 3}}, std::nullopt), {0}) == Expected{std::nullopt});
-  CHECK(retention::freed_in_order(topic, /*order=*/{}).empty());
+  CHECK(testing::freed_in_order(topic, /*order=*/{0, 2, 1}) == Expected{0, 2 * kMb, 2 * kMb});
+  CHECK(testing::freed_in_order(topic, /*order=*/{1, 0, 2}) == Expected{0, 0, 4 * kMb});
+  CHECK(testing::freed_in_order(topic, /*order=*/{0, 1, 2, 3}) == Expected{0, 0, 4 * kMb, 0});
+  CHECK(testing::bytes_freed_by_removing(topic, /*removed=*/{0, 1, 2}) == 4 * kMb);
+  CHECK(testing::freed_in_order(with_cursors_at({Position{1, 3}}, std::nullopt), {0}) == Expected{std::nullopt});
+  CHECK(testing::freed_in_order(topic, /*order=*/{}).empty());
 }
 
 TEST_CASE("cursors that need the same ledger share their reclaimable bytes") {
@@ -106,9 +106,9 @@ TEST_CASE("an unknown close time makes the result unknown under time-based reten
 
 TEST_CASE("reclaimable_together frees ledgers only if the removed cursors include the slowest one") {
   const auto topic = with_cursors_at({Position{1, 3}, Position{3, 5}, Position{5, 4}});
-  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 4 * kMb);
-  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{1}) == 0);
-  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{}) == 0);
+  CHECK(testing::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 4 * kMb);
+  CHECK(testing::bytes_freed_by_removing(topic, /*removed=*/{1}) == 0);
+  CHECK(testing::bytes_freed_by_removing(topic, /*removed=*/{}) == 0);
 }
 
 TEST_CASE("an unknown last ledger size makes the result unknown under size-based retention") {
@@ -128,20 +128,20 @@ TEST_CASE("an unknown last ledger size makes the result unknown under size-based
 
 TEST_CASE("on an unloaded topic, the last ledger is reclaimable too, because a removal loads the topic and closes it") {
   auto topic = with_cursors_at({Position{1, 3}, Position{5, 1}, Position{5, 4}});
-  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 4 * kMb);
+  CHECK(testing::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 4 * kMb);
   topic.unloaded = true;
   CHECK(reclaimable_by(topic, /*cursor=*/0).bytes == 4 * kMb);
   CHECK(reclaimable_by(topic, /*cursor=*/1).shared_with.empty());
-  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) ==
+  CHECK(testing::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) ==
         4 * kMb + kMb / 2);  // the remaining cursor is caught up
-  CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1, 2}) == 4 * kMb + kMb / 2);
+  CHECK(testing::bytes_freed_by_removing(topic, /*removed=*/{0, 1, 2}) == 4 * kMb + kMb / 2);
   CHECK(retention::classify_unpinned_bytes(topic).deletable == 0);
   CHECK(retention::classify_unpinned_bytes(with_cursors_at({Position{5, 4}})).last == kMb / 2);
   SECTION("the age of the last ledger is reset") {
     topic.retention = Retention{.minutes = 1, .megabytes = -1};
-    CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 4 * kMb);
+    CHECK(testing::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 4 * kMb);
     topic.retention = Retention{.minutes = 1, .megabytes = 0};
-    CHECK(retention::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 4 * kMb + kMb / 2);
+    CHECK(testing::bytes_freed_by_removing(topic, /*removed=*/{0, 1}) == 4 * kMb + kMb / 2);
   }
   SECTION("a fully acknowledged last ledger is deletable") {
     topic.durable = {Position{5, 4}};
@@ -261,8 +261,8 @@ TEST_CASE("predictions scale to a topic with many ledgers and cursors") {
   }
   const Ledgers many(std::move(list));
   topic.ledgers = &many;
-  CHECK(retention::freed_in_order(topic, order)[kCount / 2] == kMb);
-  CHECK(retention::freed_by_removing_slower_cursors(topic, order).back() == (kCount - 1) * kMb);
+  CHECK(testing::freed_in_order(topic, order)[kCount / 2] == kMb);
+  CHECK(testing::bytes_freed_by_removing(topic, order) == (kCount - 1) * kMb);
   std::int64_t pinned = 0;
   for (const auto& position : topic.durable) pinned += retention::measure_pinned(many, position).entries.value_or(0);
   CHECK(pinned == 10 * kCount * (kCount + 1) / 2);

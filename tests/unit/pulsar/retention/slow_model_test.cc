@@ -196,16 +196,12 @@ TEST_CASE("reclaimable bytes equal the bytes that the naive broker model deletes
       if (dice.roll(0, 1) == 1) some.push_back(i);
     }
     const auto freed = broker.freed_without(some);
-    REQUIRE(retention::bytes_freed_by_removing(topic, some) == freed);
-    // The smallest freed_by_removing_slower_cursors() value of the remaining cursors must give the same result.
-    std::vector<std::size_t> all(broker.cursors.size());
-    std::iota(all.begin(), all.end(), std::size_t{0});
-    auto lowest = retention::bytes_freed_by_removing(topic, all);
-    const auto behind = retention::freed_by_removing_slower_cursors(topic, all);
-    for (const auto i : all) {
-      if (std::find(some.begin(), some.end(), i) == some.end()) lowest = std::min(lowest, behind[i]);
-    }
-    REQUIRE(lowest == freed);
+    REQUIRE(testing::bytes_freed_by_removing(topic, some) == freed);
+    // Removing them one by one, in any order, frees the same.
+    std::ranges::reverse(some);
+    std::int64_t sum = 0;
+    for (const auto step : testing::freed_in_order(topic, some)) sum += step.value();
+    REQUIRE(sum == freed);
   }
   CHECK(freed_something > 5000);  // ensures that the test does not compare only zeros
 }
