@@ -503,9 +503,9 @@ void TopicEvaluator::fill_reclaimable() {
     verdict.kept_by_retention = is_retained && is_slowest(i) && is_inactive(i);
     if (verdict.kept_by_retention) verdict.details.emplace_back("kept_by_retention", true);
     if (has_offloaded) {
-      verdict.offloaded =
-          model::OffloadedBytes{offloaded_or_zero(verdict).pinned, verdict.reclaimable_bytes > 0 ? own.offloaded_bytes : 0,
-                                together.known ? together.offloaded_bytes : 0};
+      verdict.offloaded = model::OffloadedBytes{offloaded_or_zero(verdict).pinned,
+                                                verdict.reclaimable_bytes > 0 ? own.offloaded_bytes : 0,
+                                                together.known ? together.offloaded_bytes : 0};
     }
     if (!slowest_ || !is_reclaimable(verdict) || !together.known) continue;
     // Tiered storage holds one copy.

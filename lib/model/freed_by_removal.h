@@ -2,10 +2,10 @@
 // The only calculation of what a removal of cursors frees on a partition. retention::freed_by_removal() fills it in.
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <span>
 #include <vector>
-#include <cstdint>
 
 #include "model/freed_storage.h"
 

@@ -2,8 +2,8 @@
 // Sizes are logical bytes (one replica). The functions are thread-safe.
 
 #include <cstdint>
-#include <string>
 #include <optional>
+#include <string>
 
 #include "base/json/json_writer.h"
 

@@ -9,27 +9,23 @@
 #include "model/names.h"
 
 namespace tidemark::model {
-namespace {
 
-// Returns the topics and namespaces by which a user can refer to the topic or partition.
-NameSet places_of(std::string_view topic) {
-  NameSet places{std::string(topic), std::string(without_partition(topic))};
-  // A topic keeps its old name as an alias when it is migrated to a scalable topic.
-  if (is_scalable(topic)) places.insert(full_topic_name(without_domain(topic)));
-  const std::string_view ns = model::namespace_of(topic);
-  places.emplace(ns);
-  // Pulsar reports the namespace "tenant/ns/extra" for the topic "extra/orders" in "tenant/ns".
-  if (std::ranges::count(ns, '/') == 2) places.emplace(ns.substr(0, ns.rfind('/')));
-  return places;
+TopicPlaces::TopicPlaces(std::string_view topic) {
+  const std::string_view path = without_domain(topic);
+  std::size_t end = path.find('/');
+  tenant = path.substr(0, end);
+  for (std::string_view& ns : namespaces) {
+    if (end != std::string_view::npos) end = path.find('/', end + 1);
+    if (end != std::string_view::npos) ns = path.substr(0, end);
+  }
+  if (is_scalable(topic)) classic_name_ = full_topic_name(path);
+  const std::string_view whole = without_partition(topic);
+  topics = {topic, whole != topic ? whole : std::string_view(), classic_name_};
 }
 
-bool is_empty_or_has(const NameSet& wanted, std::string_view value) { return wanted.empty() || wanted.contains(value); }
-
-bool is_empty_or_has_any(const NameSet& wanted, const NameSet& values) {
-  return wanted.empty() || std::ranges::any_of(values, [&](const std::string& one) { return wanted.contains(one); });
+bool has_any(const NameSet& wanted, std::span<const std::string_view> names) {
+  return std::ranges::any_of(names, [&](std::string_view name) { return !name.empty() && wanted.contains(name); });
 }
-
-}  // namespace
 
 void NameGlobs::add(const std::string& glob) {
   all_.insert(glob);
@@ -61,24 +57,32 @@ Selection Selection::of(Members members) {
   return selection;
 }
 
+bool Selection::covers(std::string_view topic) const {
+  if (!has_place()) return true;
+  const TopicPlaces places(topic);
+  const auto has_members = [&](std::string_view place) { return members.contains(place); };
+  return (tenants.empty() || tenants.contains(places.tenant)) &&
+         (namespaces.empty() || has_any(namespaces, places.namespaces)) &&
+         (topics.empty() || has_any(topics, places.topics)) &&
+         (members.empty() || std::ranges::any_of(places.namespaces, has_members) ||
+          std::ranges::any_of(places.topics, has_members));
+}
+
 bool Selection::contains(const SelectionSubject& subscription) const {
-  if (!is_empty_or_has(owners, subscription.owner)) return false;
-  if (has_place()) {
-    const NameSet places = places_of(subscription.topic);
-    const std::string_view ns = model::namespace_of(subscription.topic);
-    if (!is_empty_or_has(tenants, ns.substr(0, ns.find('/')))) return false;
-    if (!is_empty_or_has_any(namespaces, places) || !is_empty_or_has_any(topics, places)) return false;
-  }
-  return !has_names() || !matching_globs(subscription).empty();
+  if (!owners.empty() && !owners.contains(subscription.owner)) return false;
+  return covers(subscription.topic) && (!has_names() || !matching_globs(subscription).empty());
 }
 
 std::vector<std::string_view> Selection::matching_globs(const SelectionSubject& subscription) const {
   if (members.empty()) return names.matching(subscription.name, subscription.group);
   std::vector<std::string_view> found;
-  for (const std::string& place : places_of(subscription.topic)) {
+  const auto add_globs_of = [&](std::string_view place) {
     if (const auto globs = members.find(place); globs != members.end())
       std::ranges::copy(globs->second.matching(subscription.name, subscription.group), std::back_inserter(found));
-  }
+  };
+  const TopicPlaces places(subscription.topic);
+  std::ranges::for_each(places.namespaces, add_globs_of);
+  std::ranges::for_each(places.topics, add_globs_of);
   return found;
 }
 

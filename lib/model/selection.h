@@ -2,9 +2,11 @@
 // Describes a set of subscriptions. The options, the next steps, the API and the cleanup all use this type.
 // advice::Invocation::plan() writes its command. Const functions are thread-safe.
 
+#include <array>
 #include <functional>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,6 +31,27 @@ class NameGlobs {
   NameSet with_wildcards_;  // the part of `all_` that cannot be looked up
 };
 
+// The names by which a user can refer to the place of a topic or partition. Every filter tests these. An unused element
+// is empty. `topic` must outlive the object.
+class TopicPlaces {
+ public:
+  explicit TopicPlaces(std::string_view topic);
+  TopicPlaces(const TopicPlaces&) = delete;
+  TopicPlaces& operator=(const TopicPlaces&) = delete;
+
+  std::string_view tenant;
+  // Pulsar reports the namespace "tenant/ns/extra" for the topic "extra/orders" in "tenant/ns", so both names count.
+  std::array<std::string_view, 2> namespaces;
+  // Its own name, that of its partitioned topic, and the name that a scalable topic had before its migration.
+  std::array<std::string_view, 3> topics;
+
+ private:
+  std::string classic_name_;
+};
+
+// True if `wanted` has one of the names.
+bool has_any(const NameSet& wanted, std::span<const std::string_view> names);
+
 // What a Selection needs to know of a subscription.
 struct SelectionSubject {
   std::string_view topic;  // the full name of its topic, or of one partition
@@ -46,6 +69,8 @@ struct Selection {
   static Selection of(Members members);
 
   bool contains(const SelectionSubject& subscription) const;
+  // True if the selection can contain a subscription of this topic or partition.
+  bool covers(std::string_view topic) const;
   // Returns the globs of `names` and `members` that match the subscription.
   std::vector<std::string_view> matching_globs(const SelectionSubject& subscription) const;
 

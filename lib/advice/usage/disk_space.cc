@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-
 namespace tidemark::advice {
 
 Size& Size::operator+=(const Size& other) {

@@ -16,9 +16,9 @@
 #include "cleanup/apply/execution_state.h"
 #include "cleanup/apply/live_topic.h"
 #include "cleanup/apply/recheck.h"
-#include "pulsar/retention/removal.h"
 #include "pulsar/internal_info.h"
 #include "pulsar/paths.h"
+#include "pulsar/retention/removal.h"
 
 namespace tidemark::cleanup {
 namespace {

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "base/units.h"
-#include "pulsar/retention/removal.h"
 #include "history/cursor/eviction.h"
 #include "history/cursor/source.h"
 #include "model/policies.h"
@@ -13,6 +12,7 @@
 #include "plan/safeguards.h"
 #include "pulsar/retention/pins.h"
 #include "pulsar/retention/protection.h"
+#include "pulsar/retention/removal.h"
 
 namespace tidemark::cleanup {
 namespace {
@@ -295,7 +295,8 @@ model::FreedStorage RemovalTracker::freed_by(std::string_view subscription, cons
       const bool is_durable = cursor != nullptr && cursor->kind != model::CursorKind::kReader;
       if (is_durable && expected_removals_.contains(name)) order.push_back(name);
     }
-    const std::vector<model::FreedStorage> freed = retention::freed_by_removal(snapshot, *partition).in_order(retention::indices_of(*partition, order));
+    const std::vector<model::FreedStorage> freed =
+        retention::freed_by_removal(snapshot, *partition).in_order(retention::indices_of(*partition, order));
     known = {partition, {}};
     for (std::size_t i = 0; i < order.size(); ++i) known.by_subscription.emplace(order[i], freed[i]);
   }

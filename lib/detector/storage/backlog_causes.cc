@@ -61,7 +61,9 @@ Cause cause_of(const results::Topic& topic, const CursorVerdict& cursor, bool fi
   return fills_quota && cursor.holder ? Cause::kUnacknowledged : Cause::kLagging;
 }
 
-bool holds_without_consumer(const CursorVerdict& cursor) { return category_of(cursor.cause) == model::Category::kNoConsumer; }
+bool holds_without_consumer(const CursorVerdict& cursor) {
+  return category_of(cursor.cause) == model::Category::kNoConsumer;
+}
 bool has_named_cause(const CursorVerdict& cursor) { return names_cursor(cursor.cause); }
 
 // Divides the backlog of a partition whose slowest cursor needs attention. Several can need the same byte, and it

@@ -114,7 +114,8 @@ class JointRemoval {
       if (!is_removed(cursor)) continue;
       const bool has_steps = joint && !partition.freed.chains.empty();
       auto& dependent_bytes = dependent_bytes_by_group[to_remove.at(cursor.cursor)];
-      dependent_bytes = std::max(dependent_bytes, has_steps ? dependent[i] : joint.value_or(known_pinned_bytes(cursor)));
+      dependent_bytes =
+          std::max(dependent_bytes, has_steps ? dependent[i] : joint.value_or(known_pinned_bytes(cursor)));
     }
     std::shared_ptr<OverlappingGroups> merged;
     for (const auto& [group, dependent_bytes] : dependent_bytes_by_group) {

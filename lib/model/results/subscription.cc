@@ -172,10 +172,11 @@ void PartitionMerger::add(const model::CursorVerdict& partition) {
 }
 
 bool Filter::matches_topic(std::string_view topic_name) const {
-  if (!is_unset_or_equal(topic, topic_name) && model::without_partition(topic_name) != topic) return false;
-  if (tenant.empty() && ns.empty()) return true;
-  const auto parts = model::parse_topic(topic_name).value_or(model::TopicName{});
-  return is_unset_or_equal(tenant, parts.tenant) && is_unset_or_equal(ns, parts.ns);
+  if (selection != nullptr && !selection->covers(model::without_partition(topic_name))) return false;
+  if (tenant.empty() && ns.empty() && topic.empty()) return true;
+  const model::TopicPlaces places(topic_name);
+  return is_unset_or_equal(tenant, places.tenant) && (ns.empty() || std::ranges::count(places.namespaces, ns) > 0) &&
+         (topic.empty() || std::ranges::count(places.topics, topic) > 0);
 }
 
 bool Filter::matches(const model::CursorVerdict& verdict) const {

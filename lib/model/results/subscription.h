@@ -63,8 +63,9 @@ struct Filter {
   model::StateSet states = {};            // compared with last_known_state()
   model::StateSet partition_states = {};  // selects subscriptions that are in one of these states on any partition
   std::string owner = {};
-  std::string group = {};        // a group name such as "web-*"; see model::is_group_named()
-  bool notable = false;          // selects only the cursors that appear in reports; see model::is_notable()
+  std::string group = {};  // a group name such as "web-*"; see model::is_group_named()
+  bool notable = false;    // selects only the cursors that appear in reports; see model::is_notable()
+  const model::Selection* selection = nullptr;  // selects only the topics that it covers
   bool has_named_cause = false;  // selects only the cursors for whose cause model::names_cursor() is true
   bool leftovers = false;        // selects only the subscriptions for which model::may_be_leftover() is true
   // Selects only the cursors that have no owner and are not `ok`. The owner of a healthy cursor is not looked up.

@@ -1,7 +1,8 @@
 #include "model/results/topic.h"
 
-#include "base/sorted.h"
 #include <algorithm>
+
+#include "base/sorted.h"
 
 namespace tidemark::results {
 

@@ -1,17 +1,17 @@
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
-#include <functional>
 
 #include "model/finding.h"
+#include "model/freed_by_removal.h"
 #include "model/results/forecast.h"
 #include "model/results/totals.h"
 #include "model/snapshot.h"
-#include "model/freed_by_removal.h"
 
 namespace tidemark::results {
 

@@ -9,13 +9,8 @@
 namespace tidemark::inventory {
 namespace {
 
-// True if `path`, which starts with "tenant/namespace", is in one of the filter's tenants or namespaces.
-bool is_in_tenant_or_namespace(const Filter& filter, std::string_view path) {
-  if (filter.only_tenants.contains(path.substr(0, path.find('/')))) return true;
-  for (auto end = path.find('/'); end != std::string_view::npos; end = path.find('/', end + 1)) {
-    if (filter.only_namespaces.contains(path.substr(0, end))) return true;
-  }
-  return filter.only_namespaces.contains(path);
+bool is_in_tenant_or_namespace(const Filter& filter, const model::TopicPlaces& places) {
+  return filter.only_tenants.contains(places.tenant) || model::has_any(filter.only_namespaces, places.namespaces);
 }
 
 }  // namespace
@@ -46,13 +41,15 @@ bool Filter::has_place_in(const std::string& name) const {
     const auto next = only_topics.lower_bound(prefix);
     return next != only_topics.end() && next->starts_with(prefix);
   };
-  if (!has_place() || is_in_tenant_or_namespace(*this, name)) return true;
+  const std::string any_topic = name + "/topic";
+  if (!has_place() || is_in_tenant_or_namespace(*this, model::TopicPlaces(any_topic))) return true;
   return has_topic("persistent://") || has_topic(model::kScalablePrefix);
 }
 
 bool Filter::names_topic(const std::string& name) const {
-  if (!has_place() || is_in_tenant_or_namespace(*this, model::without_domain(name))) return true;
-  return only_topics.contains(name) || only_topics.contains(model::without_partition(name));
+  if (!has_place()) return true;
+  const model::TopicPlaces places(name);
+  return is_in_tenant_or_namespace(*this, places) || model::has_any(only_topics, std::span(places.topics).first(2));
 }
 
 bool Filter::matches_topic(const std::string& name) const {

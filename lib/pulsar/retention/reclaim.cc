@@ -173,7 +173,8 @@ model::FreedByRemoval freed_from_closed_ledgers(const Topic& topic) {
   const auto ledgers_before = [&](std::int64_t bound) {
     return ledgers.list().size() - ledgers.starting_at(std::min(bound, first_undeletable_ledger(topic))).size();
   };
-  std::vector<std::pair<std::size_t, std::size_t>> slowest_first;  // the ledgers that a cursor has passed, and its index
+  std::vector<std::pair<std::size_t, std::size_t>>
+      slowest_first;  // the ledgers that a cursor has passed, and its index
   for (std::size_t i = 0; i < topic.durable.size(); ++i)
     slowest_first.emplace_back(ledgers_before(first_needed_ledger(topic, topic.durable[i])), i);
   std::ranges::sort(slowest_first);

@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "base/time.h"
+#include "model/freed_by_removal.h"
 #include "model/ledgers.h"
 #include "model/position.h"
 #include "model/snapshot.h"
-#include "model/freed_by_removal.h"
 
 namespace tidemark::retention {
 
@@ -49,8 +49,8 @@ struct Topic {
 
 // A topic's slowest cursors, which all need the same oldest ledger. No storage is freed until all of them are removed.
 struct SlowestCursors {
-  std::vector<std::size_t> cursors;   // the slowest cursors, as ascending indices into Topic::durable
-  std::int64_t bound = 0;             // ID of the first ledger that the slowest cursors need
+  std::vector<std::size_t> cursors;  // the slowest cursors, as ascending indices into Topic::durable
+  std::int64_t bound = 0;            // ID of the first ledger that the slowest cursors need
 };
 SlowestCursors find_slowest_cursors(const Topic& topic);
 

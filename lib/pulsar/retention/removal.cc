@@ -27,7 +27,8 @@ Chain open_ledger_chain(const model::TopicView& view, const Topic& topic, std::s
   for (const std::size_t index : cursor_indices) {
     const model::CursorView& cursor = view.cursors[index];
     // A consumer that keeps up usually has a few messages in flight.
-    const bool keeps_up = cursor.consumers > 0 && pinned_at_least(view.ledgers, *cursor.mark_delete).bytes <= bytes / 10;
+    const bool keeps_up =
+        cursor.consumers > 0 && pinned_at_least(view.ledgers, *cursor.mark_delete).bytes <= bytes / 10;
     if (!keeps_up && pins_entries(view.ledgers, *cursor.mark_delete) != false) holders.push_back({index});
   }
   if (!holders.empty()) holders.back().frees.after_rollover_bytes = bytes;
