@@ -18,6 +18,7 @@
 #include "detector/naming/connected_members.h"
 #include "model/name_glob.h"
 #include "monitor/from_settings.h"
+#include "plan/removable.h"
 #include "report/explanation.h"
 #include "report/text/display_text.h"
 #include "report/text/table_layout.h"
@@ -59,7 +60,8 @@ Result<results::Subscription> find_by_real_or_printed_name(const results::Evalua
 
 // Returns the subscription group whose name equals `glob`, such as "web-*". If there is none, returns the groups that
 // contain a subscription matching `glob`.
-std::vector<results::Group> matching_groups(const results::Evaluation& evaluation, const std::string& glob) {
+std::vector<results::Group> matching_groups(const advice::Situation& situation, const std::string& glob) {
+  const results::Evaluation& evaluation = situation.evaluation;
   std::set<std::string> names;
   evaluation.for_each_subscription({.notable = true}, [&](const results::Subscription& one) {
     if (model::glob_matches(glob, one.cursor, one.group)) names.insert(one.group);
@@ -67,7 +69,7 @@ std::vector<results::Group> matching_groups(const results::Evaluation& evaluatio
   for (const auto& exact : {glob, model::escape_as_glob(glob)}) {
     if (names.contains(exact)) names = {exact};
   }
-  auto groups = results::ranked_groups(evaluation, {.filter = {.notable = true}});
+  auto groups = plan::Removable(situation.snapshot, evaluation).ranked_groups({.filter = {.notable = true}});
   std::erase_if(groups, [&](const auto& group) { return !names.contains(group.worst.group); });
   return groups;
 }
@@ -101,7 +103,7 @@ bool explain_groups(const advice::Situation& situation, const std::string& glob,
     if (!std::exchange(is_first, false)) std::cout << "\n";
     print_explanation(member.state, model::namespace_of(member.topic), name, text);
   };
-  for (const results::Group& group : matching_groups(situation.evaluation, glob)) {
+  for (const results::Group& group : matching_groups(situation, glob)) {
     const auto own = in_use.extract(group.worst.group);
     const std::optional<std::int64_t> count = own ? connected.count(own.key(), own.mapped().topics) : 0;
     print(group.worst, group.name(), report::explain(situation, group, count));

@@ -307,8 +307,13 @@ paths:
         - &candidates
           name: candidates
           in: query
-          description: Also selects every subscription that the default plan lists.
+          description: Also selects every subscription that the default plan lists, and that `candidates_search` finds.
           schema: {type: boolean, default: false}
+        - &candidates_search
+          name: candidates_search
+          in: query
+          description: Narrows `candidates`, with the syntax of `search`. The default is the value of `search`, and `*` finds all.
+          schema: {type: string}
         - &keep
           name: keep
           in: query
@@ -353,6 +358,7 @@ paths:
                     state: abandoned
                     severity: warning
                     plannable: true
+                    candidate: true
                     selected: true
                     silenced: null
                     protected: null
@@ -366,8 +372,11 @@ paths:
                 on_other_partitions: []
                 missing: []
                 selection:
+                  summary: The plan lists 1 subscription, whose removal frees 2.0 kB (1.0 kB on the bookies, 1.0 kB in tiered storage).
                   subscriptions: 1
                   removable: 1
+                  total_skipped: 0
+                  skipped: []
                   partition: {frees_bytes: 2000, frees_bookie_bytes: 1000, frees_offloaded_bytes: 1000, frees_after_rollover_bytes: 0}
                   all_partitions: {frees_bytes: 2000, frees_bookie_bytes: 1000, frees_offloaded_bytes: 1000, frees_after_rollover_bytes: 0}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -391,6 +400,7 @@ paths:
         - $ref: "#/components/parameters/group"
         - *remove
         - *candidates
+        - *candidates_search
         - *keep
       responses:
         "200":
@@ -403,10 +413,31 @@ paths:
                   at_ms: {type: integer}
                   description: {type: string, description: "What the command selects, or why there is none."}
                   command: {type: [string, "null"]}
+                  plan:
+                    description: What the command's plan has, as of the last poll. The command reads the cluster again, and may skip more.
+                    type: [object, "null"]
+                    properties:
+                      summary: {type: string}
+                      subscriptions: {type: integer, description: Those that the plan lists.}
+                      frees_bytes: {type: [integer, "null"]}
+                      frees_bookie_bytes: {type: [integer, "null"]}
+                      frees_offloaded_bytes: {type: [integer, "null"]}
+                      frees_after_rollover_bytes: {type: [integer, "null"]}
+                      total_skipped: {type: integer}
+                      skipped: {$ref: "#/components/schemas/Skipped"}
               example:
                 at_ms: 1767225600000
                 description: This command selects the inactive subscriptions of team-checkout in shop/orders.
                 command: tidemark plan http://broker:8080 --owner team-checkout --namespace shop/orders --out plan.yaml
+                plan:
+                  summary: The plan lists 2 subscriptions, whose removal frees 2.0 kB. The plan skips 1 subscription (kept).
+                  subscriptions: 2
+                  frees_bytes: 2000
+                  frees_bookie_bytes: 2000
+                  frees_offloaded_bytes: 0
+                  frees_after_rollover_bytes: 0
+                  total_skipped: 1
+                  skipped: [{topic: "persistent://shop/orders/created", subscription: audit, reason: "silenced: read once a year"}]
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -729,6 +760,10 @@ components:
     Freed:
       type: object
       properties: {frees_bytes: *integer, frees_bookie_bytes: *integer, frees_offloaded_bytes: *integer, frees_after_rollover_bytes: *integer}
+    Skipped:
+      description: The first 20 selected subscriptions that the plan skips.
+      type: array
+      items: {type: object, properties: {topic: {type: string}, subscription: {type: string}, reason: {type: string}}}
     LastConsumer:
       description: |
         The consumer that was seen last, on any partition. It is null if Tidemark saw none, if the subscription is `ok` and has
@@ -981,7 +1016,7 @@ components:
         The subscription is silenced or protected if any partition is.
         A collapsed group has the sizes of its matching members, and the other values of the worst one. Members on the same
         topic pin the same messages, which count once. The group's `reclaimable_bytes` is what removing its
-        plannable members frees, or its idle and suspect members if none is plannable. It is null for a cursor that is in use.
+        plannable members frees, or, if there is none, the members that a plan for its name lists. It is null if no plan lists one.
       type: object
       properties:
         topic: {type: string, description: The name without `-partition-N`.}
@@ -1121,7 +1156,7 @@ components:
                   `unknown`: the position of a cursor is unknown.
                 enum: [reclaimable, pinned, retained, unknown]
               freed: {type: boolean, description: True if removing the subscriptions in `remove` deletes the ledger.}
-        candidates: {type: integer, description: The subscriptions on all partitions that the default plan lists.}
+        candidates: {type: integer, description: The subscriptions on all partitions that the default plan lists and `candidates_search` finds.}
         total_cursors: {type: integer}
         matching_cursors: {type: integer, description: The cursors that match `search`.}
         cursors:
@@ -1135,6 +1170,7 @@ components:
               state: {$ref: "#/components/schemas/State"}
               severity: {$ref: "#/components/schemas/Severity"}
               plannable: {type: boolean, description: As in `Subscription`.}
+              candidate: {type: boolean, description: It is one of `candidates`.}
               selected: {type: boolean, description: "See `remove`, `candidates` and `keep`."}
               silenced: *text
               protected: *text
@@ -1156,6 +1192,7 @@ components:
               state: {$ref: "#/components/schemas/State"}
               severity: {$ref: "#/components/schemas/Severity"}
               plannable: {type: boolean}
+              candidate: {type: boolean}
               selected: {type: boolean}
               silenced: *text
               protected: *text
@@ -1163,11 +1200,14 @@ components:
               partition: {type: string, description: The partition on which its state is the worst.}
         missing: {type: array, items: {type: string}, description: See `ignore_missing`.}
         selection:
-          description: What removing the selected subscriptions together would free. Null if none is selected.
+          description: What a plan for the selected subscriptions lists, skips and frees. Null if none is selected.
           type: [object, "null"]
           properties:
             subscriptions: {type: integer}
-            removable: {type: integer, description: "Those that have no consumer, and are neither silenced nor protected."}
+            summary: {type: string}
+            removable: {type: integer, description: Those that the plan lists. The sizes assume only their removal.}
+            total_skipped: {type: integer}
+            skipped: {$ref: "#/components/schemas/Skipped"}
             partition: {$ref: "#/components/schemas/Freed"}
             all_partitions: {$ref: "#/components/schemas/Freed"}
 

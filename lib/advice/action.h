@@ -31,9 +31,10 @@ struct Remedy {
   std::string instruction = {};  // one sentence
   Command command = {};          // may be empty
   Effect effect = Effect::kUnknown;
-  std::string_view loses = {};    // one sentence; empty if no data is lost
-  std::string reason = {};        // one sentence that says why; if it is empty, advise() says how much space is held
-  std::string_view details = {};  // further sentences, which a step leaves out
+  std::string_view loses = {};      // one sentence; empty if no data is lost
+  std::string reason = {};          // one sentence that says why; if it is empty, advise() says how much space is held
+  std::string_view details = {};    // further sentences, which a step leaves out
+  model::Selection selection = {};  // what the command of an Effect::kRemoves plans
 };
 
 // How urgent an action is, in ascending order.

@@ -17,6 +17,7 @@
 #include "advice/usage_steps.h"
 #include "detector/bookie/disks.h"
 #include "detector/forecast/forecast_text.h"
+#include "model/name_glob.h"
 
 namespace tidemark::advice {
 namespace {
@@ -142,13 +143,14 @@ struct HeadlinePromise {
 // step's outcome, provided that it frees nearly as much. A report thus never has two figures for one removal.
 std::optional<HeadlinePromise> promise_of_headline(const Situation& situation, const Advice& advice) {
   constexpr double kNearlyAll = 0.9;
-  CursorSet cursors;
+  model::Selection::Members members;
   for (const Usage& row : advice.usage.rows) {
     if (category_of(row.problem()) != Category::kNoConsumer || !row.cursors || !row.is_listed) continue;
-    cursors.insert(row.cursors->members.begin(), row.cursors->members.end());
+    for (const auto& [topic, name] : row.cursors->members) members[std::string(topic)].add(model::escape_as_glob(name));
   }
+  if (members.empty()) return std::nullopt;
   const auto size_of = [](const auto& freed) { return static_cast<double>(freed.bytes + freed.after_rollover_bytes); };
-  const model::FreedStorage all = freed_without(situation, cursors);
+  const model::FreedStorage all = situation.decide({.members = std::move(members)}).frees;
   if (size_of(all) == 0) return std::nullopt;
   const auto step = std::ranges::find_if(
       advice.actions, [](const Action& one) { return one.is_essential && one.remedy.effect == Effect::kRemoves; });

@@ -85,19 +85,17 @@ std::string review_instruction(CursorRows rows) {
 }
 
 // Returns the instruction for idle subscriptions.
-std::string start_or_remove_instruction(CursorRows rows) {
-  const bool must_wait = std::ranges::any_of(rows, [](const Usage* row) { return row->cursors->may_be_reconnecting; });
+std::string start_or_remove_instruction(CursorRows rows, bool waits) {
   if (std::ranges::all_of(rows, is_left_by_restarts)) {
     return fmt::format("{}, and plan the removal of the leftovers{}.", fix_client_clause(rows),
-                       must_wait ? " that have been unused for an hour" : "");
+                       waits ? " that have been unused for an hour" : "");
   }
-  const std::string_view condition = must_wait ? "they are still gone in an hour" : "they are gone";
+  const std::string_view condition = waits ? "they are still gone in an hour" : "they are gone";
   std::vector<const Usage*> may_return;
   std::ranges::remove_copy_if(rows, std::back_inserter(may_return), is_left_by_restarts);
   if (may_return.size() == rows.size())
     return fmt::format("Start the consumers of {}, or plan the removal if {}.", label_of(rows), condition);
-  return fmt::format("Review {} for removal{}; some may still be needed.", label_of(rows),
-                     must_wait ? " in an hour" : "");
+  return fmt::format("Review {} for removal{}; some may still be needed.", label_of(rows), waits ? " in an hour" : "");
 }
 
 std::string question_about(CursorRows rows) {
@@ -361,10 +359,22 @@ Remedy take_deduplication_snapshots(const Situation& situation, const Usage& row
           set_snapshot_interval(situation.snapshot, row.topic), Effect::kReleases};
 }
 
+bool must_wait(const plan::Decision& decision, CursorRows rows) {
+  return std::ranges::any_of(decision.skipped, [&](const plan::Member& member) {
+    const auto has_member = [&](const Usage* row) {
+      return row->cursors->members.contains({member.topic, member.name});
+    };
+    return member.skip->reason == plan::SkipReason::kRecentlyUsed && std::ranges::any_of(rows, has_member);
+  });
+}
+
 Remedy removal_remedy(const Situation& situation, CursorRows rows) {
-  const bool is_leak = rows.front()->problem() == Cause::kLeak;
-  const std::string instruction = is_leak ? review_instruction(rows) : start_or_remove_instruction(rows);
-  return {instruction, situation.invocation.plan(selection_of(rows)), Effect::kRemoves, kRemovalLoses};
+  Remedy remedy{.effect = Effect::kRemoves, .loses = kRemovalLoses, .selection = selection_of(rows)};
+  remedy.command = situation.invocation.plan(remedy.selection);
+  remedy.instruction = rows.front()->problem() == Cause::kLeak
+                           ? review_instruction(rows)
+                           : start_or_remove_instruction(rows, must_wait(situation.decide(remedy.selection), rows));
+  return remedy;
 }
 
 bool are_on_one_topic(CursorRows rows) {

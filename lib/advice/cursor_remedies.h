@@ -34,6 +34,9 @@ Remedy take_deduplication_snapshots(const Situation& situation, const Usage& row
 // Returns the remedy that plans the removal of these subscriptions, none of which may have a consumer.
 Remedy removal_remedy(const Situation& situation, CursorRows rows);
 
+// True if the plan skips a subscription of the rows until it has been unused for an hour.
+bool must_wait(const plan::Decision& decision, CursorRows rows);
+
 // True if all cursors of the rows are on the same topic.
 bool are_on_one_topic(CursorRows rows);
 

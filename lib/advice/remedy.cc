@@ -28,11 +28,10 @@ Remedy compare_namespaces(const Situation& situation, const Usage& row) {
 }
 
 // Returns what can be done about a subscription without a consumer, ending with its removal.
-std::vector<std::string> choices_of_owner(const Remedy& removal, const results::Subscription& subscription) {
+std::vector<std::string> choices_of_owner(const results::Subscription& subscription) {
   const std::string prevention(detector::prevention_advice_for(subscription));
-  const auto plan = [&](std::string_view instruction) {
-    return fmt::format("{}, which deletes unread messages for good.{}{}", instruction,
-                       removal.reason.empty() ? "" : " ", removal.reason);
+  const auto plan = [](std::string_view instruction) {
+    return fmt::format("{}, which deletes unread messages for good.", instruction);
   };
   switch (detector::naming_of(subscription)) {
     case detector::Naming::kNewEachStart:
@@ -130,13 +129,11 @@ Remedy remedy_for(const Situation& situation, const results::Group& group) {
   const bool lacks_consumer =
       row.problem() == Cause::kLeak || row.problem() == Cause::kIdle || row.problem() == Cause::kJustUsed;
   if (!lacks_consumer) return remedy_for(situation, row);
-  Remedy remedy = removal_remedy(situation, std::array{&row});
-  if (row.cursors->may_be_reconnecting) remedy.reason = "The plan waits an hour, in case a consumer is reconnecting.";
-  return remedy;
+  return removal_remedy(situation, std::array{&row});
 }
 
 std::vector<std::string> explain_remedy(const Remedy& remedy, const results::Subscription& worst) {
-  if (remedy.effect == Effect::kRemoves) return choices_of_owner(remedy, worst);
+  if (remedy.effect == Effect::kRemoves) return choices_of_owner(worst);
   if (has_kept_backlog(worst)) {
     return {worst.silence ? "No action is needed, because it is kept on purpose."
                           : "Ask the owner whether the backlog is still needed."};

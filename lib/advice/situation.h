@@ -1,8 +1,11 @@
 #pragma once
 
+#include <utility>
+
 #include "advice/command.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
+#include "plan/planner.h"
 
 namespace tidemark::advice {
 
@@ -18,6 +21,10 @@ struct Situation {
 
   // Returns the evaluation whose subscriptions and findings are shown, and get next steps.
   const results::Evaluation& listed() const { return listing != nullptr ? *listing : evaluation; }
+  // Returns the planner's result for the command that Invocation::plan() prints for `selection`.
+  plan::Decision decide(model::Selection selection) const {
+    return plan::decide(snapshot, listed(), {.selection = std::move(selection)});
+  }
 };
 
 }  // namespace tidemark::advice

@@ -150,10 +150,6 @@ std::vector<Rows> idle_sets(const DiskUsage& usage, const GrowingGroups& growing
   return result;
 }
 
-bool frees_data(const detector::RemovalOutcome& outcome) {
-  return outcome.freed.bytes > 0 || outcome.freed.after_rollover_bytes > 0;
-}
-
 class StepBuilder {
  public:
   StepBuilder(const Situation& situation, const DiskUsage& usage) : situation_(situation), usage_(usage) {}
@@ -274,7 +270,7 @@ class StepBuilder {
   // True for a removal that is known to free nothing, unless it ends another problem or an abandoned backlog.
   bool is_useless_removal(const Action& step, const Rows& rows) const {
     if (std::ranges::any_of(rows, has_abandoned_backlog)) return false;
-    if (step.remedy.effect != Effect::kRemoves || (step.outcome && frees_data(*step.outcome))) return false;
+    if (step.remedy.effect != Effect::kRemoves || (step.outcome && step.outcome->freed.has_data())) return false;
     if (step.urgency != Urgency::kNone || step.benefit == Benefit::kEndsRisk) return false;
     const auto has_no_backlog = [](const Usage* row) { return row->cursors->largest.state == model::State::kUnused; };
     const bool frees_nothing = step.frees_bytes ? *step.frees_bytes == 0 : std::ranges::all_of(rows, has_no_backlog);
@@ -358,6 +354,16 @@ class StepBuilder {
     return step;
   }
 
+  // Replaces `cursors` with those that the plan of the step's command lists, and returns what it frees. A plan that can
+  // free nothing before a wait is over says nothing about the size afterward.
+  model::FreedStorage freed_by_plan(const Action& step, const Rows& rows, CursorSet& cursors) const {
+    const plan::Decision decision = situation_.decide(step.remedy.selection);
+    cursors.clear();
+    for (const plan::Member& member : decision.listed) cursors.emplace(member.topic, member.name);
+    const bool is_premature = !decision.frees.has_data() && must_wait(decision, rows);
+    return cursors.empty() || is_premature ? model::kUnknownSize : decision.frees;
+  }
+
   Action backlog_step(const Rows& rows, Remedy remedy) const {
     Action step = start_step(*rows.front(), std::move(remedy));
     step.object = label_of(rows);
@@ -381,7 +387,8 @@ class StepBuilder {
     step.held_bytes = std::max(held.disk_bytes, pinned.disk_bytes);
     step.urgency = quota_urgency(*at_quota);
 
-    const model::FreedStorage freed = freed_without(situation_, cursors);
+    const model::FreedStorage freed = step.remedy.effect == Effect::kRemoves ? freed_by_plan(step, rows, cursors)
+                                                                             : freed_without(situation_, cursors);
     detector::AssumedCleanup cleanup;
     cleanup.is_removed = [&](const model::CursorVerdict& cursor) { return contains(cursors, cursor); };
     if (freed != model::kUnknownSize) cleanup.freed_bytes = freed.disk_bytes;
@@ -391,7 +398,7 @@ class StepBuilder {
     if (step.urgency != Urgency::kNone && at_quota->cursors->quota != nullptr) {
       step.remedy.reason = quota_reason(*at_quota);
       step.named_groups.emplace_back(name_pattern_or_name(at_quota->cursors->largest));
-    } else if (step.outcome && !frees_data(*step.outcome) && step.benefit == Benefit::kEndsRisk) {
+    } else if (step.outcome && !step.outcome->freed.has_data() && step.benefit == Benefit::kEndsRisk) {
       step.remedy.reason = "This removal frees no space yet, but stops the growth.";
     } else if (!step.outcome && step.remedy.reason.empty() && pinned.topic_bytes > 0) {
       const std::string_view one_row = rows.front()->cursors->has_several_names ? "They pin" : "It pins";

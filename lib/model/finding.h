@@ -162,6 +162,7 @@ struct CursorVerdict {
   OptionalTime first_seen_ms;
   // The threshold that detect.overrides gives the subscription. Set only if it is longer than detect.abandoned_after.
   OptionalInt64 allowed_pause_ms;
+  OptionalInt64 shortened_pause_ms;  // the same, if it is shorter
   // The broker's timer for subscription expiration started at or after this time. Empty while a consumer is connected.
   OptionalTime expiration_start_ms;
   OptionalInt64 backlog_age_ms;  // a lower bound on the age of the oldest unacknowledged message

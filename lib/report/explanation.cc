@@ -13,7 +13,6 @@
 
 #include "advice/dispatch.h"
 #include "advice/remedy.h"
-#include "advice/usage/disk_space.h"
 #include "advice/young_subscriptions.h"
 #include "base/time.h"
 #include "base/units.h"
@@ -23,6 +22,7 @@
 #include "detector/naming/naming.h"
 #include "detector/naming/silences.h"
 #include "model/consumer_identity.h"
+#include "model/name_glob.h"
 #include "plan/group_text.h"
 #include "report/keep_commands.h"
 #include "report/overview.h"
@@ -37,6 +37,11 @@ void add_remedy(const advice::Situation& situation, const results::Group& group,
   const advice::Remedy remedy = remedy_for(situation, group);
   out.remedy = advice::explain_remedy(remedy, group.worst);
   if (!remedy.command.empty()) out.commands = {remedy.command.text()};
+  if (remedy.effect != advice::Effect::kRemoves) return;
+  // The details have the size already, unless the command's plan differs from what they describe.
+  const plan::Decision decision = situation.decide(remedy.selection);
+  const std::size_t described = group.listed > 0 ? group.listed : static_cast<std::size_t>(group.members.total());
+  if (decision.listed.size() != described || !decision.skipped.empty()) out.remedy.push_back(describe(decision));
 }
 
 void for_each_member(const results::Evaluation& evaluation, const results::Group& group,
@@ -45,16 +50,6 @@ void for_each_member(const results::Evaluation& evaluation, const results::Group
   members.ns = model::namespace_of(group.worst.topic);
   members.group = group.worst.group;
   evaluation.for_each_subscription(members, visit);
-}
-
-// Returns the members whose removal results::Group::frees_bytes assumes.
-advice::CursorSet removable_members(const results::Evaluation& evaluation, const results::Group& group) {
-  advice::CursorSet removable;
-  for_each_member(evaluation, group, [&](const results::Subscription& one) {
-    const bool is_removed = group.listed > 0 ? is_plannable(one) : results::could_be_removed(one);
-    if (is_removed) removable.emplace(results::topic_of(one), one.cursor);
-  });
-  return removable;
 }
 
 detector::PredictedExpiry predict_expiry(const advice::Situation& situation, const results::Subscription& one) {
@@ -219,14 +214,16 @@ class Explainer {
   void explain_removal(const advice::Situation& situation) {
     if (verdict_.kept_by_retention) add("The retention policy would keep its backlog after a removal.");
     if (!results::could_be_removed(verdict_) || !verdict_.reclaimable_bytes) return;
-    const advice::CursorSet itself{{results::topic_of(verdict_), verdict_.cursor}};
-    const model::FreedStorage freed = advice::freed_without(situation, itself);
-    const bool frees_data = freed.bytes > 0 || freed.after_rollover_bytes > 0;
+    model::Selection itself{.topics = {std::string(results::topic_of(verdict_))}};
+    itself.names.add(model::escape_as_glob(verdict_.cursor));
+    const plan::Decision decision = situation.decide(std::move(itself));
+    if (decision.listed.empty()) return;
+    const model::FreedStorage& freed = decision.frees;
     const bool shares_ledgers = verdict_.tie && known_pinned_bytes(verdict_) > 0;
-    if (frees_data) {
+    if (freed.has_data()) {
       const bool exceeds_backlog = freed.bytes + freed.after_rollover_bytes > known_pinned_bytes(verdict_);
-      const std::int64_t offloaded = std::min(freed.bytes, offloaded_or_zero(verdict_).reclaimable);
-      add("A removal frees {}{}.", offloaded > 0 ? bytes_text(freed.bytes, offloaded) : to_text(freed),
+      add("A removal frees {}{}.",
+          freed.offloaded_bytes > 0 ? bytes_text(freed.bytes, freed.offloaded_bytes) : to_text(freed),
           exceeds_backlog ? ", including acknowledged messages" : "");
     } else if (shares_ledgers) {
       add("Removing only this one frees no space, because {} the same ledger.",
@@ -285,12 +282,11 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
       details.push_back(fmt::format("The newest leftover was created {} ago.", format_duration(Duration{*age_ms})));
     if (connected) details.push_back(detector::connected_members_sentence(detector::Naming::kNewEachStart, *connected));
   }
-  if (group.frees_bytes) {
-    const advice::CursorSet removable = removable_members(evaluation, group);
-    const bool is_all = group.listed == 0 || std::cmp_equal(removable.size(), group.members.total());
-    const std::string members = is_all ? "them" : fmt::format("the {} in the default plan", removable.size());
-    details.push_back(
-        fmt::format("Removing {} frees {}.", members, to_text(advice::freed_without(situation, removable))));
+  if (group.frees_bytes()) {
+    std::string members = fmt::format("the {} in the default plan", group.listed);
+    if (group.listed == 0) members = fmt::format("the {} that a plan can list", group.listed_by_name);
+    if (std::cmp_equal(group.listed > 0 ? group.listed : group.listed_by_name, group.members.total())) members = "them";
+    details.push_back(fmt::format("Removing {} frees {}.", members, to_text(*group.frees)));
   }
   if (group.overlap) details.push_back(plan::overlap_text(*group.overlap));
   if (std::string expiry = first_expiry_sentence(situation, group); !expiry.empty())
@@ -298,8 +294,6 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
   std::ranges::copy(expired_silence_sentences(evaluation, group), std::back_inserter(details));
   add_remedy(situation, group, out);
   out.keep = keep_commands_for(situation.snapshot, group);
-  if (group.listed > 0 && group.unlisted_idle > 0)
-    out.remedy.push_back(fmt::format("This command also selects the {}.", counted(group.unlisted_idle, "idle one")));
   return out;
 }
 

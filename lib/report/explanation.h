@@ -30,7 +30,7 @@ struct Explanation {
 // Explains a subscription's state and what to do about it. `subscription` must come from `situation.evaluation`.
 Explanation explain(const advice::Situation& situation, const results::Subscription& subscription);
 
-// Explains a group of similarly named subscriptions. `group` must come from results::ranked_groups(). `connected` is
+// Explains a group of similarly named subscriptions. `group` must come from plan::Removable. `connected` is
 // the number of its members that have a consumer, if that is known.
 Explanation explain(const advice::Situation& situation, const results::Group& group,
                     std::optional<std::int64_t> connected);

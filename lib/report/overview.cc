@@ -17,6 +17,7 @@
 #include "detector/cursor/verdict.h"
 #include "detector/storage/backlog_causes.h"
 #include "model/consumer_identity.h"
+#include "plan/removable.h"
 #include "report/text/display_text.h"
 
 namespace tidemark::report {
@@ -121,12 +122,12 @@ std::string owner_counts_text(const results::Evaluation& evaluation) {
 
 }  // namespace
 
-std::vector<results::Group> groups_in_display_order(const results::Evaluation& evaluation) {
+std::vector<results::Group> groups_in_display_order(const model::Snapshot& snapshot,
+                                                    const results::Evaluation& evaluation) {
+  const plan::Removable removable(snapshot, evaluation);
   std::vector<results::Group> groups;
-  const auto add_single = [&](const auto& one) {
-    groups.push_back(results::make_single_member_group(one, evaluation.at_ms));
-  };
-  auto grouped = results::ranked_groups(evaluation, {{.notable = true}, add_single});
+  auto grouped =
+      removable.ranked_groups({{.notable = true}, [&](const auto& one) { groups.push_back(removable.single(one)); }});
   std::ranges::move(grouped, std::back_inserter(groups));
   std::ranges::sort(groups, results::ranks_before);
   return groups;

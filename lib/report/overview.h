@@ -13,7 +13,8 @@ namespace tidemark::report {
 
 // Returns the groups of similarly named subscriptions (such as "web-*") that the report lists, in display order. A
 // subscription without a name pattern forms its own group. The result points into `evaluation`.
-std::vector<results::Group> groups_in_display_order(const results::Evaluation& evaluation);
+std::vector<results::Group> groups_in_display_order(const model::Snapshot& snapshot,
+                                                    const results::Evaluation& evaluation);
 
 // Counts the subscriptions by state, as in "Subscriptions: 3 abandoned, 2 suspect, 3 idle, 97 ok."
 std::string subscription_counts_text(const results::Evaluation& evaluation);

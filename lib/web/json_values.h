@@ -6,6 +6,7 @@
 #include "base/json/json_writer.h"
 #include "model/consumer_identity.h"
 #include "model/results/groups.h"
+#include "plan/planner.h"
 #include "report/json.h"
 
 namespace tidemark::web {
@@ -53,6 +54,18 @@ inline void write_subscription(JsonWriter& json, const results::Subscription& su
   json.member("sizes_estimated", has_estimated_sizes(subscription));
   json.member("pinned_bytes", subscription.pinned_bytes.get());
   json.member("reclaimable_bytes", subscription.reclaimable_bytes.get());
+}
+
+// Writes the members `total_skipped` and `skipped`, which has the first of them.
+inline void write_skips(JsonWriter& json, const plan::Decision& decision) {
+  constexpr std::size_t kMaxSkips = 20;
+  json.member("total_skipped", std::ssize(decision.skipped));
+  const auto first = std::span(decision.skipped).first(std::min(kMaxSkips, decision.skipped.size()));
+  json.objects("skipped", first, [&](const plan::Member& member) {
+    json.member("topic", member.topic);
+    json.member("subscription", member.name);
+    json.member("reason", member.skip->text);
+  });
 }
 
 }  // namespace tidemark::web

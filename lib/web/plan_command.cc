@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <functional>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -12,7 +13,9 @@
 #include "base/units.h"
 #include "model/name_glob.h"
 #include "model/selection.h"
+#include "plan/planner.h"
 #include "web/endpoints.h"
+#include "web/json_values.h"
 #include "web/ticked_subscriptions.h"
 
 namespace tidemark::web {
@@ -33,15 +36,14 @@ DescribedSelection select_by_name(std::span<const results::Subscription> subscri
                                       "namespace, topic, owner or group.",
                                       kMaxNamedSubscriptions)};
   }
-  model::Selection::Members members;
-  for (const results::Subscription& one : subscriptions)
-    members[std::string(results::topic_of(one))].add(model::escape_as_glob(one.cursor));
+  std::set<std::string_view> topics;
+  for (const results::Subscription& one : subscriptions) topics.insert(results::topic_of(one));
   const results::Subscription& first = subscriptions.front();
   const std::string names =
       subscriptions.size() == 1 ? fmt::format("'{}'", first.cursor) : counted(subscriptions.size(), "subscription");
   const std::string place =
-      members.size() == 1 ? model::short_topic_name(results::topic_of(first)) : counted(members.size(), "topic");
-  return {model::Selection::of(std::move(members)), fmt::format("This command selects {} on {}.", names, place)};
+      topics.size() == 1 ? model::short_topic_name(results::topic_of(first)) : counted(topics.size(), "topic");
+  return {selection_of(subscriptions), fmt::format("This command selects {} on {}.", names, place)};
 }
 
 DescribedSelection select_each(const results::Evaluation& evaluation, const results::Filter& filter,
@@ -55,21 +57,22 @@ DescribedSelection select_each(const results::Evaluation& evaluation, const resu
 
 // No option selects by state, by a search or by a missing owner, so the command names each match. Subscriptions that
 // are only idle are included only if the filter asks for their state.
-DescribedSelection select_matches(const results::Evaluation& evaluation, const results::Filter& filter) {
-  return select_each(evaluation, filter, [&](const results::Subscription& one) {
-    return filter.states.empty() ? is_plannable(one) : results::could_be_removed(one);
+DescribedSelection select_matches(const monitor::PollResult& poll, const results::Filter& filter) {
+  const plan::Removable removable(*poll.snapshot, *poll.evaluation, filter);
+  return select_each(*poll.evaluation, filter, [&](const results::Subscription& one) {
+    return filter.states.empty() ? removable.is_in_default_plan(one) : results::could_be_removed(one);
   });
 }
 
-DescribedSelection select_by_options(const results::Evaluation& evaluation, const results::Filter& filter) {
+DescribedSelection select_by_options(const monitor::PollResult& poll, const results::Filter& filter) {
   model::Selection selection;
   std::string names = "the inactive subscriptions";
   if (!filter.group.empty()) {
-    results::CursorReader members(evaluation, filter);
+    results::CursorReader members(*poll.evaluation, filter);
     const model::CursorVerdict* member = members.next();
     if (member == nullptr) return select_by_name({});
     // The filter may have the name of one member, instead of that of its group.
-    if (filter.group == member->cursor && member->cursor != member->group) return select_matches(evaluation, filter);
+    if (filter.group == member->cursor && member->cursor != member->group) return select_matches(poll, filter);
     selection.names.add(model::group_name_to_glob(member->group));
     names = fmt::format("the group '{}'", member->group);
   }
@@ -89,16 +92,15 @@ DescribedSelection select_by_options(const results::Evaluation& evaluation, cons
   return {std::move(selection), fmt::format("This command selects {} {}.", names, place)};
 }
 
-DescribedSelection select_for_page(const results::Evaluation& evaluation, const results::Filter& filter,
-                                   const Ticks& ticks) {
+DescribedSelection select_for_page(const monitor::PollResult& poll, const results::Filter& filter, const Ticks& ticks) {
   if (!ticks.empty()) {
-    return select_each(evaluation, filter, [&](const results::Subscription& one) {
-      return one.kind == model::CursorKind::kSubscription && ticks.contains(one);
+    const plan::Removable removable(*poll.snapshot, *poll.evaluation, filter);
+    return select_each(*poll.evaluation, filter, [&](const results::Subscription& one) {
+      return one.kind == model::CursorKind::kSubscription && ticks.contains(one, removable);
     });
   }
-  if (!filter.search.empty() || !filter.states.empty() || filter.has_unknown_owner)
-    return select_matches(evaluation, filter);
-  return select_by_options(evaluation, filter);
+  if (!filter.search.empty() || !filter.states.empty() || filter.has_unknown_owner) return select_matches(poll, filter);
+  return select_by_options(poll, filter);
 }
 
 }  // namespace
@@ -107,13 +109,21 @@ http::ServerResponse get_plan_command(const monitor::PollResult& poll, Query& qu
   const results::Filter filter = query.subscription_filter();
   const Ticks ticks(query);
   if (const auto error = query.error()) return error_response(400, *error);
-  const DescribedSelection selected = select_for_page(*poll.evaluation, filter, ticks);
+  const DescribedSelection selected = select_for_page(poll, filter, ticks);
   std::optional<std::string> command;
   if (selected.selection) command = poll.details->invocation.plan(*selected.selection).text();
   return json_response(formats::json_object([&](formats::JsonWriter& json) {
     json.member("at_ms", poll.evaluation->at_ms);
     json.member("description", selected.description);
     json.member("command", command);
+    json.object_or_null("plan", selected.selection, [&] {
+      const plan::Decision decision =
+          plan::decide(*poll.snapshot, *poll.evaluation, {.selection = *selected.selection});
+      json.member("summary", describe(decision));
+      json.member("subscriptions", std::ssize(decision.listed));
+      write_members(json, decision.frees);
+      write_skips(json, decision);
+    });
   }));
 }
 

@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <vector>
 
+#include "plan/removable.h"
 #include "report/explanation.h"
 #include "web/endpoints.h"
-#include "web/freed_alone.h"
 #include "web/json_values.h"
 
 namespace tidemark::web {
@@ -59,8 +59,9 @@ http::ServerResponse get_subscription(const monitor::PollResult& poll, Query& qu
       auto merged = evaluation.find_subscription(parent, name).value();
       if (!results::lacks_consumer(merged)) merged.reclaimable_bytes = std::nullopt;
       write_subscription(json, merged, evaluation.at_ms);
-      json.member("frees_bytes", bytes_freed_alone(evaluation, merged));
-      json.member("plannable", is_plannable(merged));
+      const results::Group row = plan::Removable(*poll.snapshot, evaluation, {.topic = topic}).single(merged);
+      json.member("frees_bytes", row.frees_bytes());
+      json.member("plannable", row.listed > 0);
     });
     json.member("partition", found->topic);
     json.objects("partitions", partitions, [&](const model::CursorVerdict& partition) {

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "plan/removable.h"
 #include "web/endpoints.h"
-#include "web/freed_alone.h"
 #include "web/group_owners.h"
 #include "web/json_values.h"
 #include "web/scope.h"
@@ -63,7 +63,7 @@ struct RowOrder {
       case SortKey::kState:
         return results::compare_urgency(a, b);
       case SortKey::kFrees:
-        if (left.frees_bytes != right.frees_bytes) return left.frees_bytes <=> right.frees_bytes;
+        if (left.frees_bytes() != right.frees_bytes()) return left.frees_bytes() <=> right.frees_bytes();
         [[fallthrough]];
       case SortKey::kReclaimable:
         return ranks_before(left, right) <=> ranks_before(right, left);
@@ -119,7 +119,7 @@ Row row_with_group_totals(results::Group group) {
   group.worst.backlog_entries = group.backlog_entries;
   group.worst.backlog_age_ms = group.backlog_age_ms;
   group.worst.pinned_bytes = group.pinned.pinned_bytes;
-  group.worst.reclaimable_bytes = group.frees_bytes;
+  group.worst.reclaimable_bytes = group.frees_bytes();
   return group;
 }
 
@@ -128,7 +128,7 @@ void write_row(JsonWriter& json, const Row& row, const Owners& owners, TimeMs no
   json.values("owners", owners | std::views::take(kMaxNamedOwners));
   json.member("owner_count", std::ssize(owners));
   json.member("pinned_complete", row.pinned.pinned_complete);
-  json.member("frees_bytes", row.frees_bytes);
+  json.member("frees_bytes", row.frees_bytes());
   json.member("plannable", row.listed > 0);
   json.member("growth_bytes_per_day", row.growth_bytes_per_day);
   json.object_or_null("overlap", row.overlap, [&] {
@@ -156,19 +156,21 @@ http::ServerResponse get_subscriptions(const monitor::PollResult& poll, Query& q
   const auto offset = query.count("offset", 0, kMaxOffset);
   if (const auto error = query.error()) return error_response(400, *error);
 
+  const plan::Removable removable(*poll.snapshot, evaluation, filter);
   TopRowCollector rows(order, offset + limit);
   std::int64_t subscriptions = 0;
   const auto add = [&](const Subscription& subscription) {
     subscriptions += subscription.kind == model::CursorKind::kSubscription ? 1 : 0;
-    Row row = row_with_group_totals(results::make_single_member_group(subscription, evaluation.at_ms));
-    row.frees_bytes = bytes_freed_alone(evaluation, subscription);
+    Row row = row_with_group_totals(removable.single(subscription));
+    // Unlike `frees`, this size assumes that equally slow cursors are removed too.
+    if (results::lacks_consumer(subscription)) row.worst.reclaimable_bytes = subscription.reclaimable_bytes;
     rows.offer(std::move(row));
   };
   if (collapse) {
     // Only notable subscriptions form groups. Grouping reads each topic twice, so leave out the others.
     results::Filter notable = filter;
     notable.notable = true;
-    for (auto& group : results::ranked_groups(evaluation, {notable, add, kMaxGroups})) {
+    for (auto& group : removable.ranked_groups({notable, add, kMaxGroups})) {
       subscriptions += group.members.total();
       rows.offer(row_with_group_totals(std::move(group)));
     }

@@ -1,4 +1,6 @@
 // GET /api/v1/topic
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <limits>
 #include <set>
@@ -6,9 +8,9 @@
 #include <vector>
 
 #include "detector/cursor/cursor_context.h"
-#include "detector/storage/freed_in_order.h"
 #include "model/freed_storage.h"
 #include "model/policies.h"
+#include "plan/planner.h"
 #include "pulsar/retention/pins.h"
 #include "pulsar/retention/view.h"
 #include "web/endpoints.h"
@@ -20,6 +22,20 @@ namespace {
 
 using Cursors = std::span<const model::CursorVerdict>;
 using Names = std::set<std::string_view>;
+
+// The names of a topic's subscriptions, by their role on the page.
+struct Marks {
+  Names plannable;   // the default plan lists them
+  Names candidates;  // see Ticks::is_candidate()
+  Names selected;
+  Names listed;  // the plan for `selected` lists them
+};
+
+void write_marks(JsonWriter& json, const Marks& marks, std::string_view name) {
+  json.member("plannable", marks.plannable.contains(name));
+  json.member("candidate", marks.candidates.contains(name));
+  json.member("selected", marks.selected.contains(name));
+}
 
 // The parameters that select the listed cursors.
 struct CursorPage {
@@ -118,7 +134,7 @@ std::int64_t bytes_up_to_position(const model::Ledgers& ledgers, const model::Po
 }
 
 void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors cursors, const CursorPage& page,
-                   const Names& plannable, const Names& selected) {
+                   const Marks& marks) {
   std::vector<const model::CursorVerdict*> listed;
   for (const auto& cursor : cursors) {
     if (page.filter.matches(cursor)) listed.push_back(&cursor);
@@ -132,8 +148,7 @@ void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors curso
   json.objects("cursors", rest.first(std::min(page.limit, rest.size())), [&](const model::CursorVerdict* cursor) {
     const bool placed = view != nullptr && cursor->mark_delete;
     write_identity(json, *cursor);
-    json.member("plannable", plannable.contains(cursor->cursor));
-    json.member("selected", selected.contains(cursor->cursor));
+    write_marks(json, marks, cursor->cursor);
     json.member("consumers", cursor->consumers);
     json.member("mark_delete", position_text(cursor->mark_delete));
     json.member("offset_bytes",
@@ -145,7 +160,7 @@ void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors curso
 
 // Writes the subscriptions that the shown partition lacks, so that they can be selected too.
 void write_absent_subscriptions(JsonWriter& json, const results::Topic& shown, Cursors subscriptions,
-                                const CursorPage& page, const Names& selected) {
+                                const CursorPage& page, const Marks& marks) {
   std::vector<const results::Subscription*> absent;
   for (const results::Subscription& one : subscriptions) {
     if (shown.find(one.cursor) == nullptr && page.filter.matches(one)) absent.push_back(&one);
@@ -154,8 +169,7 @@ void write_absent_subscriptions(JsonWriter& json, const results::Topic& shown, C
   absent.resize(std::min(absent.size(), page.limit));
   json.objects("on_other_partitions", absent, [&](const results::Subscription* one) {
     write_identity(json, *one);
-    json.member("plannable", is_plannable(*one));
-    json.member("selected", selected.contains(one->cursor));
+    write_marks(json, marks, one->cursor);
     json.member("partition", one->topic);
   });
 }
@@ -170,46 +184,50 @@ std::shared_ptr<const model::TopicView> find_inspected_view(const monitor::PollR
 struct PartitionStorageSizes {
   std::string_view name;
   results::PinnedTotals pinned;
-  model::FreedStorage freed;  // what removing the subscriptions in the `remove` parameter frees
 };
 
-// Returns the storage sizes of each partition of `topic` (one entry if it is not partitioned), including the bytes
-// freed if the `selected` subscriptions are removed.
-std::vector<PartitionStorageSizes> compute_partition_sizes(const monitor::PollResult& poll, std::string_view topic,
-                                                           const Names& selected) {
+// Returns the storage sizes of each partition of `topic`, or one entry if it is not partitioned.
+std::vector<PartitionStorageSizes> compute_partition_sizes(const results::Evaluation& evaluation,
+                                                           std::string_view topic, Cursors subscriptions) {
   std::vector<PartitionStorageSizes> partitions;
-  std::vector<results::Subscription> subscriptions;
-  for (const auto name : poll.evaluation->partitions_of(topic)) {
-    const auto found = poll.evaluation->find_topic(name);
-    std::vector<std::string_view> removed;
-    for (const auto& cursor : found->cursors) {
-      if (cursor.kind == model::CursorKind::kReader || !selected.contains(cursor.cursor)) continue;
-      removed.push_back(cursor.cursor);
-    }
-    if (partitions.empty()) subscriptions = find_merged_subscriptions(*poll.evaluation, name);
-    partitions.push_back({name, results::PinnedTotals::of_topic(found->cursors, subscriptions), {}});
-    if (removed.empty()) continue;
-    const std::shared_ptr<const model::TopicView> view = find_inspected_view(poll, name);
-    for (const auto& step : detector::freed_in_order(*poll.snapshot, view.get(), removed))
-      partitions.back().freed += step;
-  }
+  for (const auto name : evaluation.partitions_of(topic))
+    partitions.push_back({name, results::PinnedTotals::of_topic(*evaluation.find_topic(name), subscriptions)});
   return partitions;
 }
 
-void write_bytes_freed_by_selection(JsonWriter& json, const PartitionStorageSizes& shown,
-                                    const std::vector<PartitionStorageSizes>& partitions, Cursors selected) {
-  model::FreedStorage all;
-  for (const auto& partition : partitions) all += partition.freed;
-  json.object("selection", [&] {
-    json.member("subscriptions", std::ssize(selected));
-    json.member("removable", std::ranges::count_if(selected, results::could_be_removed));
-    json.object("partition", [&] { write_members(json, shown.freed); });
-    json.object("all_partitions", [&] { write_members(json, all); });
-  });
+// The plan of the command for the ticked subscriptions.
+struct TickedPlan {
+  TickedPlan(const monitor::PollResult& poll, Cursors ticked, std::string_view shown) {
+    if (ticked.empty()) return;
+    plan::Request request{.selection = selection_of(ticked)};
+    request.on_member = [&](const auto& /*subscription*/, const auto& /*member*/,
+                            std::span<const plan::Partition> all) {
+      for (const plan::Partition& partition : all) {
+        if (partition.result->name == shown) frees_on_shown = partition.frees;
+      }
+    };
+    decision = plan::decide(*poll.snapshot, *poll.evaluation, request);
+  }
+
+  plan::Decision decision;
+  model::FreedStorage frees_on_shown;
+};
+
+void write_selection(JsonWriter& json, const TickedPlan& ticked, std::size_t count, bool is_partitioned) {
+  const plan::Decision& decision = ticked.decision;
+  std::string summary = describe(decision);
+  if (is_partitioned && decision.frees.has_data())
+    summary += fmt::format(" On this partition, it frees {}.", to_text(ticked.frees_on_shown));
+  json.member("summary", summary);
+  json.member("subscriptions", static_cast<std::int64_t>(count));
+  json.member("removable", std::ssize(decision.listed));
+  json.object("partition", [&] { write_members(json, ticked.frees_on_shown); });
+  json.object("all_partitions", [&] { write_members(json, decision.frees); });
+  write_skips(json, decision);
 }
 
 void write_partition(JsonWriter& json, const monitor::PollResult& poll, const PartitionStorageSizes& shown,
-                     const CursorPage& page, const Names& selected) {
+                     Cursors subscriptions, const CursorPage& page, const Marks& marks) {
   const auto name = shown.name;
   const auto topic = poll.evaluation->find_topic(name);
   const auto& cursors = topic->cursors;
@@ -227,17 +245,14 @@ void write_partition(JsonWriter& json, const monitor::PollResult& poll, const Pa
   json.member("last_confirmed", position_text(cursors.empty() ? std::nullopt : cursors.front().last_confirmed));
   write_retention(json, view != nullptr ? known_retention(*poll.snapshot, *view) : std::nullopt);
   Names reclaimable;
-  Names plannable;
-  const std::vector<results::Subscription> subscriptions = find_merged_subscriptions(*poll.evaluation, name);
   for (const auto& subscription : subscriptions) {
     if (is_reclaimable(subscription)) reclaimable.insert(subscription.cursor);
-    if (is_plannable(subscription)) plannable.insert(subscription.cursor);
   }
-  if (view != nullptr) write_ledgers(json, *poll.snapshot, *view, reclaimable, selected);
+  if (view != nullptr) write_ledgers(json, *poll.snapshot, *view, reclaimable, marks.listed);
   if (view == nullptr) json.member("ledgers", nullptr);
-  json.member("candidates", std::ssize(plannable));
-  write_cursors(json, view.get(), cursors, page, plannable, selected);
-  write_absent_subscriptions(json, *topic, subscriptions, page, selected);
+  json.member("candidates", std::ssize(marks.candidates));
+  write_cursors(json, view.get(), cursors, page, marks);
+  write_absent_subscriptions(json, *topic, subscriptions, page, marks);
 }
 
 }  // namespace
@@ -250,17 +265,22 @@ http::ServerResponse get_topic(const monitor::PollResult& poll, Query& query) {
   if (topic.empty()) query.reject("topic", "is required");
   if (const auto error = query.error()) return error_response(400, *error);
   const std::vector<std::string_view> names = poll.evaluation->partitions_of(topic);
+  std::vector<results::Subscription> subscriptions;
+  if (!names.empty()) subscriptions = find_merged_subscriptions(*poll.evaluation, names.front());
+  const plan::Removable removable(*poll.snapshot, *poll.evaluation, {.topic = topic});
   std::vector<results::Subscription> ticked;
-  if (!names.empty() && !ticks.empty()) ticked = find_merged_subscriptions(*poll.evaluation, names.front());
-  std::erase_if(ticked, [&](const results::Subscription& one) { return !ticks.contains(one); });
-  Names selected;
-  for (const results::Subscription& one : ticked) selected.insert(one.cursor);
+  Marks marks;
+  for (const results::Subscription& one : subscriptions) {
+    if (removable.is_in_default_plan(one)) marks.plannable.insert(one.cursor);
+    if (ticks.is_candidate(one, removable)) marks.candidates.insert(one.cursor);
+    if (ticks.contains(one, removable)) marks.selected.insert(ticked.emplace_back(one).cursor);
+  }
   Names missing;
   for (const std::string& name : ticks.removed) {
-    if (!selected.contains(name) && !ticks.kept.contains(name)) missing.insert(name);
+    if (!marks.selected.contains(name) && !ticks.kept.contains(name)) missing.insert(name);
   }
   const auto parent = model::without_partition(topic);
-  const auto partitions = compute_partition_sizes(poll, topic, selected);
+  const auto partitions = compute_partition_sizes(*poll.evaluation, topic, subscriptions);
   auto shown = std::ranges::find(partitions, topic, &PartitionStorageSizes::name);
   if (shown == partitions.end() && topic == parent) {
     shown = std::ranges::max_element(partitions, {}, [](const PartitionStorageSizes& partition) {
@@ -275,10 +295,12 @@ http::ServerResponse get_topic(const monitor::PollResult& poll, Query& query) {
     return not_found_response(poll, topic,
                               poll.evaluation->not_found(topic, object, "remove: the topic has no " + object));
   }
+  const TickedPlan ticked_plan(poll, ticked, shown->name);
+  for (const plan::Member& member : ticked_plan.decision.listed) marks.listed.insert(member.name);
 
   return json_response(formats::json_object([&](JsonWriter& json) {
     json.member("at_ms", poll.evaluation->at_ms);
-    write_partition(json, poll, *shown, page, selected);
+    write_partition(json, poll, *shown, subscriptions, page, marks);
     const auto listed = std::span(partitions).first(shown->name == parent ? 0 : partitions.size());
     json.objects("partitions", listed, [&](const PartitionStorageSizes& partition) {
       json.member("topic", partition.name);
@@ -286,8 +308,8 @@ http::ServerResponse get_topic(const monitor::PollResult& poll, Query& query) {
       json.member("reclaimable_bytes", partition.pinned.reclaimable_bytes);
     });
     json.values("missing", missing);
-    if (selected.empty()) json.member("selection", nullptr);
-    if (!selected.empty()) write_bytes_freed_by_selection(json, *shown, partitions, ticked);
+    json.object_or_null("selection", !ticked.empty(),
+                        [&] { write_selection(json, ticked_plan, ticked.size(), partitions.size() > 1); });
   }));
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -14,6 +15,7 @@
 #include "detector/storage/backlog_causes.h"
 #include "detector/topic_totals.h"
 #include "model/results/builder.h"
+#include "pulsar/retention/removal.h"
 #include "support/poll.h"
 
 namespace tidemark::testing {
@@ -38,6 +40,36 @@ inline void intern_names(model::CursorVerdict& verdict) {
   const auto tie = std::make_shared<model::Tie>(*verdict.tie);
   for (std::string_view& name : tie->cursors) name = intern(name);
   verdict.tie = tie;
+}
+
+// Places a cursor on a topic without a ledger list: removing all slower cursors frees `passed` bytes, and removing all
+// cursors frees `total`. build_evaluation() takes these details out again.
+inline void set_passed_bytes(model::CursorVerdict& verdict, std::int64_t passed, std::optional<std::int64_t> total) {
+  verdict.details.emplace_back("test_passed_bytes", passed);
+  verdict.details.emplace_back("test_total_bytes", total.value_or(-1));
+}
+
+inline model::FreedByRemoval take_passed_bytes(std::vector<model::CursorVerdict>& cursors) {
+  std::multimap<std::int64_t, std::size_t> slowest_first;
+  std::int64_t total = 0;
+  for (std::size_t i = 0; i < cursors.size(); ++i) {
+    model::Details others;
+    std::optional<std::int64_t> passed;
+    for (const auto& [name, value] : cursors[i].details) {
+      if (name == "test_passed_bytes") passed = std::get<std::int64_t>(value);
+      if (name == "test_total_bytes") total = std::get<std::int64_t>(value);
+      if (!name.starts_with("test_")) others.emplace_back(name, value);
+    }
+    cursors[i].details = others;
+    if (passed) slowest_first.emplace(*passed, i);
+  }
+  if (slowest_first.empty()) return {};
+  model::FreedByRemoval::Chain chain;
+  for (auto at = slowest_first.begin(); at != slowest_first.end(); ++at) {
+    const std::int64_t end = std::next(at) != slowest_first.end() ? std::next(at)->first : total;
+    chain.push_back({at->second, end < 0 ? model::kUnknownSize : model::FreedStorage{.bytes = end - at->first}});
+  }
+  return {{chain}};
 }
 
 // The evaluation has the topics of `poll` and those that `cursors` name, and no findings. Both may be in any order. All
@@ -66,6 +98,9 @@ inline results::Evaluation build_evaluation(std::vector<model::CursorVerdict> cu
     topic.cursors = std::move(input.cursors);
     if (!std::ranges::is_sorted(topic.cursors, {}, &model::CursorVerdict::cursor))
       std::ranges::stable_sort(topic.cursors, {}, &model::CursorVerdict::cursor);
+    topic.freed = take_passed_bytes(topic.cursors);
+    if (!view.ledgers.empty() && view.cursors.size() == topic.cursors.size())
+      topic.freed = retention::freed_by_removal(poll, view);
     topic.totals.topics = detector::compute_topic_totals({poll, view, topic.cursors});
     if (input.view) detector::assign_backlog({poll, view, topic.cursors}, /*findings=*/{}, topic);
     builder.add(topic, model::TopicView(view));

@@ -7,7 +7,6 @@
 #include <span>
 
 #include "advice/usage/disk_space.h"
-#include "detector/cursor/recent_use.h"
 #include "detector/storage/backlog_causes.h"
 #include "detector/storage/topic_storage.h"
 #include "detector/thresholds.h"
@@ -30,10 +29,6 @@ std::optional<Cause> why_unread(const results::Evaluation& evaluation, const Sub
       return Cause::kBrokerUnread;
   }
   return Cause::kUnloaded;
-}
-
-bool may_be_reconnecting(const results::Evaluation& evaluation, const model::CursorVerdict& cursor) {
-  return detector::may_have_been_used_within(cursor, evaluation.at_ms, detector::kMaxReconnectTime);
 }
 
 // Returns the cause whose remedy applies to a subscription that holds no data worth a step.
@@ -135,7 +130,6 @@ class BacklogFinder {
     for (const auto& [cursor_name, row] : indices) {
       const model::CursorVerdict* cursor = partition.find(cursor_name);
       if (cursor == nullptr) continue;
-      if (may_be_reconnecting(evaluation_, *cursor)) rows_[row].cursors->may_be_reconnecting = true;
       if (!cursor->on_shadow_topic) pinned[row] = std::max(pinned[row], pinned_bookie_bytes(*cursor));
     }
     for (const auto& [row, bytes] : pinned) rows_[row].cursors->pinned += {bytes, totals.disk_bytes_of(bytes)};
@@ -167,7 +161,6 @@ Usage make_unsized_row(const results::Evaluation& evaluation, const results::Gro
   cursors.unread = why_unread(evaluation, worst);
   cursors.has_several_names = group.members.total() > 1;
   cursors.has_several_topics = group.topics > 1;
-  cursors.may_be_reconnecting = may_be_reconnecting(evaluation, worst);
   set_names(row);
   return row;
 }

@@ -35,7 +35,6 @@ struct Cursors {
   bool has_several_topics = false;
   // Set if the members cannot be read now, so that their cause is only the last known one.
   std::optional<Cause> unread;
-  bool may_be_reconnecting = false;  // a plan would skip a member, because it may have been used in the last hour
   model::Severity severity = model::Severity::kInfo;
   const model::Finding* quota = nullptr;  // a quota that a member has reached; preferably one that blocks producers
   Size pinned;  // the data on the bookies that the members pin; other rows may pin the same data

@@ -315,6 +315,7 @@ void fill_consumers(const CursorContext& c, model::CursorVerdict& verdict) {
   if (verdict.consumer_gone && !is_abandoned_or_unused(verdict.state))
     verdict.reconnect_wait_end_ms = states::reconnect_wait_end(c);
   if (c.abandoned_after > c.thresholds.abandoned_after) verdict.allowed_pause_ms = c.abandoned_after.count();
+  if (c.abandoned_after < c.thresholds.abandoned_after) verdict.shortened_pause_ms = c.abandoned_after.count();
   // Internal cursors, such as the compactor's, have no consumer count.
   const bool has_count = c.cursor.consumers || c.is_subscription();
   verdict.stale = has_count ? !c.consumers_fresh : !c.topic_fresh;

@@ -204,6 +204,7 @@ std::map<GroupKey, Group> find_groups(const Evaluation& evaluation, const GroupQ
     for (const auto& subscription : subscriptions) {
       if (auto* group = find_group(subscription)) {
         add_member(*group, subscription, query.is_listed(subscription), evaluation.at_ms);
+        group->listed_by_name += query.is_listed_by_name(subscription) ? 1U : 0U;
         on_topic[group][subscription.cursor] = &subscription;
       } else if (query.ungrouped) {
         query.ungrouped(subscription);

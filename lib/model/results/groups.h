@@ -37,9 +37,10 @@ struct Group {
     return frees && (frees->known || frees->bytes > 0) ? std::optional(frees->bytes) : std::nullopt;
   }
 
-  Subscription worst;      // the most urgent member; see compare_urgency()
-  StateCounts members;     // the number of members in each state
-  std::size_t listed = 0;  // members that the cleanup plan lists; see GroupQuery::is_listed
+  Subscription worst;              // the most urgent member; see compare_urgency()
+  StateCounts members;             // the number of members in each state
+  std::size_t listed = 0;          // members that the cleanup plan lists; see GroupQuery::is_listed
+  std::size_t listed_by_name = 0;  // see GroupQuery::is_listed_by_name
   // The number of idle or suspect members that the plan does not list, although they are not silenced or protected.
   std::size_t unlisted_idle = 0;
   std::size_t silenced = 0;

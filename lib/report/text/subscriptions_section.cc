@@ -154,9 +154,10 @@ std::vector<TableRow> main_rows(std::vector<results::Group> groups, const advice
 
 }  // namespace
 
-std::string subscriptions_section(const results::Evaluation& evaluation, const advice::Advice& advice,
+std::string subscriptions_section(const advice::Situation& situation, const advice::Advice& advice,
                                   const TableOptions& options) {
-  std::vector<results::Group> groups = groups_in_display_order(evaluation);
+  const results::Evaluation& evaluation = situation.listed();
+  std::vector<results::Group> groups = groups_in_display_order(situation.snapshot, evaluation);
   const std::size_t group_count = groups.size();
   std::string text = format_heading(subscription_counts_text(evaluation), options);
   if (groups.empty()) return text;

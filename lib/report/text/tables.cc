@@ -175,7 +175,7 @@ std::string render_terminal_report(const advice::Situation& situation, const Tab
   if (!gaps.empty()) text += format_paragraph(gaps, options);
   const std::string cluster_usage = usage_section(situation, advice.usage, options);
   if (situation.listing == nullptr) text += cluster_usage;
-  text += subscriptions_section(evaluation, advice, options);
+  text += subscriptions_section(situation, advice, options);
   text += options.all ? findings_section(evaluation, options) : warnings_section(advice.warnings, options);
   if (options.all) text += deleted_cursors_section(evaluation.removed, options);
   text += format_coverage_and_errors(evaluation, options);

@@ -58,9 +58,8 @@ void add_groups(std::vector<CursorVerdict>& out) {
   slowest.origin = model::Origin::kBatchJob;
   slowest.pinned_bytes = 800;
   slowest.reclaimable_bytes = slowest.topic_reclaimable_bytes = 700;
-  slowest.freed_without_slower_cursors_bytes = 0;
-  ahead.freed_without_slower_cursors_bytes = ahead.freed_without_any_cursor_bytes =
-      slowest.freed_without_any_cursor_bytes = 700;
+  testing::set_passed_bytes(slowest, 0, 700);
+  testing::set_passed_bytes(ahead, 700, 700);
   slowest.drain = model::Drain::kTtl;
   out.push_back(std::move(ahead));
   out.push_back(std::move(slowest));

@@ -3,6 +3,7 @@
 #include "report/overview.h"
 #include "report/text/display_text.h"
 #include "report/text/table_layout.h"
+#include "support/build_evaluation.h"
 #include "support/catch.h"
 #include "unit/report/samples.h"
 
@@ -121,7 +122,7 @@ TEST_CASE("no line is wider than the terminal") {
 TEST_CASE("at 80 columns a row keeps its size, its topic and its backlog age") {
   const std::string topic = "logistics/warehouse-europe/shipment-status-updates";
   auto cursor = report_samples::cursor("persistent://" + topic, "billing", State::kSuspect);
-  cursor.freed_without_slower_cursors_bytes = cursor.freed_without_any_cursor_bytes = 0;
+  testing::set_passed_bytes(cursor, 0, 0);
   cursor.backlog_age_ms = 30 * report_samples::kDay;
   cursor.measured_ms = report_samples::kNow - 17 * 60'000;
   TableOptions options;
@@ -170,8 +171,8 @@ TEST_CASE("a truncated section keeps the largest rows and each kind of warning")
   for (int i = 0; i < 30; ++i) {
     auto cursor =
         report_samples::cursor("persistent://t/n/x" + std::to_string(i), "s" + std::to_string(i), State::kIdle);
-    cursor.freed_without_slower_cursors_bytes = 0;
-    cursor.pinned_bytes = cursor.freed_without_any_cursor_bytes = i;
+    cursor.pinned_bytes = i;
+    testing::set_passed_bytes(cursor, 0, cursor.pinned_bytes);
     cursors.push_back(cursor);
   }
   cursors[2].pinned_bytes = 5000;
@@ -194,8 +195,8 @@ TEST_CASE("a large idle subscription comes before small ones with generated name
     auto cursor =
         report_samples::cursor("persistent://t/n/x" + std::to_string(i), i < 5 ? name : "export", State::kIdle);
     if (i < 5) cursor.group = "reader" + std::to_string(i) + "-*";
-    cursor.freed_without_slower_cursors_bytes = 0;
-    cursor.pinned_bytes = cursor.freed_without_any_cursor_bytes = i < 5 ? 92 : 7'300'000;
+    cursor.pinned_bytes = i < 5 ? 92 : 7'300'000;
+    testing::set_passed_bytes(cursor, 0, cursor.pinned_bytes);
     cursors.push_back(cursor);
   }
   const auto text = table_of(report_samples::evaluation_of(cursors), {});

@@ -1,6 +1,8 @@
 // The dialog with the command that writes a cleanup plan.
 import { command, configHint } from "./command.js";
 import { el, h } from "./element.js";
+import { shortTopic } from "./format.js";
+import { name } from "./text.js";
 import { notice } from "./layout.js";
 import { queryString } from "../state/route.js";
 import { useScreen } from "../state/screen.js";
@@ -8,11 +10,27 @@ import { useLoad } from "../state/use_load.js";
 
 /** @import { Params } from "../state/route.js" */
 
+/** @param {NonNullable<ResponseOf<"plan-command">["plan"]>} plan */
+const skips = ({ skipped, total_skipped: total }) =>
+  total > 0 &&
+  el(
+    "details",
+    el("summary", total > skipped.length ? `The first ${skipped.length} skipped subscriptions` : "Skipped subscriptions"),
+    el(
+      "ul",
+      skipped.map(({ topic, subscription, reason }) =>
+        el("li", { key: `${topic} ${subscription}` }, name(subscription), " on ", name(shortTopic(topic)), ": ", name(reason)),
+      ),
+    ),
+  );
+
 /** @param {ResponseOf<"plan-command">} plan */
 function instructions(plan) {
-  if (!plan.command) return el("p", plan.description);
+  if (!plan.command || !plan.plan) return el("p", plan.description);
   return [
-    el("p", plan.description, " It skips any that may be in use, and changes nothing in Pulsar."),
+    el("p", plan.description, " It changes nothing in Pulsar."),
+    el("p", el("strong", plan.plan.summary), " The command reads the cluster again, and may skip more."),
+    skips(plan.plan),
     command(plan.command),
     configHint([plan.command]),
     el(

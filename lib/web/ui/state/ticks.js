@@ -7,26 +7,28 @@ import { queryString } from "./route.js";
  * @typedef {object} Ticks
  * @property {string[]} remove
  * @property {string | null} candidates If set, all that the default plan lists are ticked, except for `keep`.
+ * @property {string | null} candidates_search The search that narrows `candidates`.
  * @property {string[]} keep
  */
 
-/** @typedef {{subscription: string, plannable: boolean}} Tickable */
+/** @typedef {{subscription: string, candidate: boolean}} Tickable */
 
 // The daemon and nginx accept a request line of about 8 kB.
 const MAX_QUERY_LENGTH = 6000;
 
 /** @type {Ticks} */
-export const NO_TICKS = { remove: [], candidates: null, keep: [] };
+export const NO_TICKS = { remove: [], candidates: null, candidates_search: null, keep: [] };
 
 /** @type {(route: Route) => Ticks} */
 export const ticksOf = ({ all, params }) => ({
   remove: all("remove"),
   candidates: params.candidates ?? null,
+  candidates_search: params.candidates ? (params.candidates_search ?? "*") : null,
   keep: all("keep"),
 });
 
 /** @type {(ticks: Ticks, cursor: Tickable) => boolean} */
-const isImplied = ({ candidates }, { plannable }) => candidates === "true" && plannable;
+const isImplied = ({ candidates }, { candidate }) => candidates === "true" && candidate;
 
 /** @type {(ticks: Ticks, cursor: Tickable) => boolean} */
 export const isTicked = (ticks, cursor) =>
@@ -55,6 +57,7 @@ export function toggled(ticks, cursor) {
   return {
     remove: [...others(ticks.remove), ...(isWanted ? named : [])],
     candidates: ticks.candidates,
+    candidates_search: ticks.candidates_search,
     keep: [...others(ticks.keep), ...(isWanted ? [] : named)],
   };
 }

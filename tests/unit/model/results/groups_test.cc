@@ -15,8 +15,7 @@ CursorVerdict leftover(const std::string& name, const std::string& group, std::i
                        const std::string& topic = "x") {
   auto cursor = verdict(topic, name);
   cursor.group = group;
-  cursor.freed_without_slower_cursors_bytes = passed_bytes;
-  cursor.freed_without_any_cursor_bytes = 1000;
+  set_passed_bytes(cursor, passed_bytes, 1000);
   return cursor;
 }
 
@@ -30,9 +29,10 @@ CursorVerdict idle(CursorVerdict cursor) {
 std::string ranking_of(const std::vector<CursorVerdict>& cursors) {
   const auto evaluation = build(cursors);
   std::string text;
-  for (const auto& group : results::ranked_groups(evaluation, {})) {
+  for (const auto& group : results::ranked_groups(
+           evaluation, {.is_listed = model::is_plannable, .is_listed_by_name = results::could_be_removed})) {
     text += (text.empty() ? "" : " ") + group.worst.group + "=";
-    text += group.frees_bytes ? std::to_string(*group.frees_bytes) : "?";
+    text += group.frees_bytes() ? std::to_string(*group.frees_bytes()) : "?";
     if (!group.overlap) continue;
     for (const auto& name : group.overlap->names) text += "+" + name;
     text += "=" + std::to_string(group.overlap->joint_bytes);
@@ -70,14 +70,14 @@ TEST_CASE("removing a subscription group frees the ledgers before the slowest re
   silenced.silence = model::Silence{.reason = "kept"};
   CHECK(ranking_of({leftover("a", "g", /*passed_bytes=*/0), silenced}) == "g=300");
   auto unsized = leftover("a", "g", /*passed_bytes=*/0);
-  unsized.freed_without_any_cursor_bytes = std::nullopt;
+  set_passed_bytes(unsized, 0, std::nullopt);
   CHECK(ranking_of({unsized}) == "g=?");
 }
 
 // "g=0+f+h=2000" means that removing group g frees nothing, and removing it together with f and h frees 2000 bytes.
 TEST_CASE("groups that free nothing alone are ranked by the bytes that they free together") {
   auto small = leftover("a", "a", /*passed_bytes=*/0, "small");
-  small.freed_without_any_cursor_bytes = 10;
+  set_passed_bytes(small, 0, 10);
   CHECK(ranking_of({small, leftover("f", "f", /*passed_bytes=*/0), leftover("g", "g", /*passed_bytes=*/0),
                     leftover("g", "g", /*passed_bytes=*/0, "y"), leftover("h", "h", /*passed_bytes=*/0, "y")}) ==
         "g=0+f+h=2000 f=0+g+h=2000 h=0+f+g=2000 a=10");
@@ -130,15 +130,6 @@ TEST_CASE("a group counts each subscription and each topic once") {
   const auto owned = find_groups(evaluation, {{.owner = "team"}}).at({"t/n", "w-*"});
   CHECK((owned.members.total() == 1 && owned.has_one_owner && owned.topics == 1));
   CHECK(owned.pinned.reclaimable_bytes == 10 + 1000);
-}
-
-TEST_CASE("a subscription with a consumer has nothing reclaimable") {
-  auto cursor = verdict("x", "s", GENERATE(State::kOk, State::kLagging, State::kAckHole, State::kStalled));
-  cursor.reclaimable_bytes = 900;
-  CHECK(!results::make_single_member_group(cursor, kNow).frees_bytes);
-  cursor.state = State::kIdle;
-  cursor.connection = model::Connection::kIdle;
-  CHECK(results::make_single_member_group(cursor, kNow).frees_bytes == 900);
 }
 
 TEST_CASE("a partitioned subscription adds to the reclaimable total only if its consumer is gone on all partitions") {
