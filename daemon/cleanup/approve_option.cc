@@ -67,15 +67,12 @@ std::string_view approval_objection(const ApprovePattern& pattern, std::size_t m
   return {};
 }
 
-// Approves what `pattern` selects. Returns an unescaped line if it selects nothing, and one for each reason why it does
-// not approve a match.
-std::vector<std::string> approve_selected(const ApprovePattern& pattern, plan::Plan& plan) {
-  std::vector<plan::PlannedRemoval*> matches;
-  for (plan::PlannedGroup& group : plan.groups) {
-    for (plan::PlannedRemoval& member : group.members) {
-      if (pattern.selects(member)) matches.push_back(&member);
-    }
-  }
+// Adds what `pattern` selects among `removals` to `approvals`. Returns an unescaped line if it selects nothing, and one
+// for each reason why it does not approve a match.
+std::vector<std::string> approve_selected(const ApprovePattern& pattern, const plan::Removals& removals,
+                                          plan::Approvals& approvals) {
+  plan::Removals matches = removals;
+  std::erase_if(matches, [&](const plan::PlannedRemoval* member) { return !pattern.selects(*member); });
   if (matches.empty()) return {fmt::format("--approve '{}' approves no subscription of this plan.", pattern.text())};
   // The user may mean a client's temporary topics, or the queue that a person has named.
   const auto differ_in_group = [&](const plan::PlannedRemoval* a, const plan::PlannedRemoval* b) {
@@ -93,14 +90,16 @@ std::vector<std::string> approve_selected(const ApprovePattern& pattern, plan::P
   });
   std::map<std::pair<std::string_view, std::string_view>, std::set<std::string_view>>
       refused;  // by namespace and reason
-  for (plan::PlannedRemoval* member : matches) {
+  plan::Removals approved;
+  for (const plan::PlannedRemoval* member : matches) {
     const std::string_view objection = approval_objection(pattern, matches.size(), matches_abandoned, *member);
     if (objection.empty()) {
-      member->approved = true;
-    } else if (!member->approved) {
+      approved.push_back(member);
+    } else if (!approvals.is_approved(*member)) {
       refused[{model::namespace_of(member->topic), objection}].insert(member->subscription);
     }
   }
+  approvals = approvals.with(approved, plan::Answer::kApproved);
   std::vector<std::string> lines;
   lines.reserve(refused.size());
   for (const auto& [key, names] : refused) {
@@ -112,12 +111,14 @@ std::vector<std::string> approve_selected(const ApprovePattern& pattern, plan::P
 
 // Describes the unapproved subscriptions whose names fit `pattern` although it does not select them, with the options
 // that do. Returns an empty string if there is none.
-std::string left_out_line(const ApprovePattern& pattern, const plan::Removals& removals) {
+std::string left_out_line(const ApprovePattern& pattern, const plan::Removals& removals,
+                          const plan::Approvals& approvals) {
   constexpr std::size_t kMaxOptions = 10;
   std::size_t count = 0;
   std::set<std::string> options;
   for (const plan::PlannedRemoval* member : removals) {
-    if (member->approved || member->kept || pattern.selects(*member) || !pattern.matches_as_glob(*member)) continue;
+    if (approvals.is_approved(*member) || member->kept || pattern.selects(*member) || !pattern.matches_as_glob(*member))
+      continue;
     ++count;
     const bool is_generated = model::has_generated_names(member->group);
     const std::string name = is_generated ? member->group : model::escape_as_glob(member->subscription);
@@ -133,28 +134,25 @@ std::string left_out_line(const ApprovePattern& pattern, const plan::Removals& r
 
 }  // namespace
 
-std::string approve_matching(const std::vector<std::string>& patterns, plan::Plan& plan) {
-  if (patterns.empty()) return {};
-  plan::Removals approved_in_plan;
-  for (plan::PlannedGroup& group : plan.groups) {
-    for (plan::PlannedRemoval& member : group.members) {
-      if (std::exchange(member.approved, false)) approved_in_plan.push_back(&member);
-    }
-  }
+GivenApprovals approve_matching(const std::vector<std::string>& patterns, const plan::Plan& plan) {
+  const plan::Approvals in_file = plan::Approvals::in_file(plan);
+  if (patterns.empty()) return {in_file};
+  const plan::Removals removals = plan.removals();
+  plan::Approvals approvals;
   std::string text;
   const auto add_line = [&](const std::string& line) {
     if (!line.empty()) text += formats::escape_unprintable(line) + "\n";
   };
   for (const std::string& pattern : patterns)
-    std::ranges::for_each(approve_selected(ApprovePattern(pattern), plan), add_line);
-  const plan::Removals removals = plan.removals();
-  for (const std::string& pattern : patterns) add_line(left_out_line(ApprovePattern(pattern), removals));
-  std::erase_if(approved_in_plan, [](const plan::PlannedRemoval* member) { return member->approved; });
+    std::ranges::for_each(approve_selected(ApprovePattern(pattern), removals, approvals), add_line);
+  for (const std::string& pattern : patterns) add_line(left_out_line(ApprovePattern(pattern), removals, approvals));
+  plan::Removals approved_in_plan = in_file.approved_among(removals);
+  std::erase_if(approved_in_plan, [&](const plan::PlannedRemoval* member) { return approvals.is_approved(*member); });
   if (!approved_in_plan.empty()) {
     add_line(fmt::format("Only the matches of --approve are removed. This run ignores the plan's approval of {}.",
                          counted(approved_in_plan.size(), "other subscription")));
   }
-  return text;
+  return {std::move(approvals), std::move(text)};
 }
 
 }  // namespace tidemark::daemon

@@ -4,12 +4,16 @@
 #include <string>
 #include <vector>
 
-#include "plan/plan.h"
+#include "plan/approvals.h"
 
 namespace tidemark::daemon {
 
-// Replaces the plan's approvals with the subscriptions that `patterns` select. Does nothing without patterns. Returns
-// escaped lines that say what each pattern left out, and which pattern matches nothing.
+struct GivenApprovals {
+  plan::Approvals approvals;
+  std::string text = {};  // escaped lines that say what each pattern left out, and which pattern matches nothing
+};
+
+// Approves the subscriptions that `patterns` select, and no others. Without patterns, returns the file's approvals.
 // - An exact name selects that name, and a lone "*" selects every name.
 // - A pattern with the form of a group's name, such as "web-*" or "web-{id}", selects only the members of that group.
 // - Any other wildcard selects only generated names.
@@ -18,6 +22,6 @@ namespace tidemark::daemon {
 // - A subscription that may be in use is approved only by its exact name.
 // - A subscription that has delayed messages is approved only by its exact name, and only if the plan lists that name
 //   once.
-std::string approve_matching(const std::vector<std::string>& patterns, plan::Plan& plan);
+GivenApprovals approve_matching(const std::vector<std::string>& patterns, const plan::Plan& plan);
 
 }  // namespace tidemark::daemon

@@ -36,25 +36,18 @@ std::optional<Error> missing_daemon(const Sources& sources) {
   return named ? named : sources.problem(SourceProblem::Kind::kPlanDaemonMissing);
 }
 
-// Returns the namespaces in which the run can remove a subscription.
-std::vector<std::string> namespaces_at_stake(const plan::Plan& plan, const cleanup::Rules& rules,
-                                             bool may_approve_more) {
-  plan::Removals removals = plan.removals();
-  std::erase_if(removals, [&](const plan::PlannedRemoval* one) { return !one->approved && !may_approve_more; });
-  std::vector<std::string> namespaces = plan::namespaces_of(removals);
-  std::erase_if(namespaces, [&](const std::string& ns) { return !rules.namespaces.contains(ns); });
-  return namespaces;
-}
-
 }  // namespace
 
 Result<bool> get_consent(const CleanupArguments& arguments, const CleanupSettings& settings, const plan::Plan& plan,
-                         RuleWatcher& rules) {
+                         const plan::Approvals& approvals, RuleWatcher& rules) {
   const Result<const cleanup::Rules*> current = rules.current();
   if (!current) return current.error();
   const bool can_ask = !arguments.yes && isatty(STDIN_FILENO) != 0;
   const bool may_approve_more = arguments.approve.empty() && (can_ask || !arguments.apply);
-  std::vector<std::string> uncovered = namespaces_at_stake(plan, **current, may_approve_more);
+  // Start with the namespaces in which the run can remove a subscription.
+  std::vector<std::string> uncovered =
+      plan::namespaces_of(may_approve_more ? plan.removals() : approvals.approved_among(plan.removals()));
+  std::erase_if(uncovered, [&](const std::string& ns) { return !(*current)->namespaces.contains(ns); });
   rules.hold_on_to_sources(uncovered);
   if (uncovered.empty() || rules.has_declined_daemons()) return true;
   const TimeMs now = SystemClock{}.now();

@@ -6,7 +6,7 @@
 #include "daemon/cleanup/cleanup_settings.h"
 #include "daemon/cleanup/rule_watcher.h"
 #include "daemon/cli/cleanup_arguments.h"
-#include "plan/plan.h"
+#include "plan/approvals.h"
 
 namespace tidemark::daemon {
 
@@ -14,6 +14,6 @@ namespace tidemark::daemon {
 // Asks on a terminal, unless --yes is given. Otherwise prints the ways forward to standard error, and returns false. A
 // dry run only prints what would be needed.
 Result<bool> get_consent(const CleanupArguments& arguments, const CleanupSettings& settings, const plan::Plan& plan,
-                         RuleWatcher& rules);
+                         const plan::Approvals& approvals, RuleWatcher& rules);
 
 }  // namespace tidemark::daemon

@@ -35,20 +35,18 @@ Result<void> check_keep_reason(const std::string& reason) {
 
 using TopicAndName = std::pair<std::string, std::string>;
 
-// Keeps the members that one --keep names. Also returns such subscriptions that the plan skips, because a later plan
-// may list them.
-std::set<TopicAndName> keep_matching(const std::string& pattern, const model::Selection& selection, plan::Plan& plan) {
+// Returns the members that one --keep names, and adds them to `members`. Also returns such subscriptions that the plan
+// skips, because a later plan may list them.
+std::set<TopicAndName> keep_matching(const std::string& pattern, const model::Selection& selection,
+                                     const plan::Plan& plan, plan::Removals& members) {
   const auto matches = [&](const std::string& name, const std::string& group) {
     return name == pattern || model::glob_matches(pattern, name, group);
   };
   std::set<TopicAndName> found;
-  for (plan::PlannedGroup& group : plan.groups) {
-    for (plan::PlannedRemoval& member : group.members) {
-      if (!matches(member.subscription, member.group)) continue;
-      member.kept = member.declined = true;
-      member.approved = false;
-      found.emplace(member.topic, member.subscription);
-    }
+  for (const plan::PlannedRemoval* member : plan.removals()) {
+    if (!matches(member->subscription, member->group)) continue;
+    members.push_back(member);
+    found.emplace(member->topic, member->subscription);
   }
   for (const plan::SkippedSubscription& one : plan.skipped) {
     if (!matches(one.subscription, one.group) || !plan::are_names_safe_in_url(one.topic, one.subscription)) continue;
@@ -78,14 +76,14 @@ void print_keep_results(const std::vector<cleanup::KeepResult>& results) {
 
 }  // namespace
 
-Result<GivenKeeps> take_given_keeps(const CleanupArguments& arguments, const model::Selection& selection,
-                                    plan::Plan& plan) {
+Result<GivenKeeps> find_given_keeps(const CleanupArguments& arguments, const model::Selection& selection,
+                                    const plan::Plan& plan) {
   GivenKeeps given;
   if (const Result<void> valid = check_keep_reason(arguments.reason); !valid) return valid.error();
   const std::vector<plan::PlanKeep> in_plan = plan::keeps_in(plan);
   std::set<TopicAndName> named;
   for (const std::string& pattern : arguments.keep) {
-    std::set<TopicAndName> found = keep_matching(pattern, selection, plan);
+    std::set<TopicAndName> found = keep_matching(pattern, selection, plan, given.named_members);
     if (found.empty()) {
       return Error{Errc::kConfig, fmt::format("--keep: '{}' matches no subscription of this plan. `tidemark explain` "
                                               "prints the command that keeps any other.",

@@ -21,12 +21,13 @@ struct GivenKeeps {
 
   std::vector<cleanup::KeepRequest> requests;
   std::vector<plan::PlanKeep> for_other_cluster;
+  plan::Removals named_members;  // those that --keep names
 };
 
-// Returns the keeps of the plan file and of --keep, and marks the members that --keep names as kept. `selection` limits
-// --keep. Returns kConfig if a name matches nothing, or if --reason has a date that is unreadable or has passed.
-Result<GivenKeeps> take_given_keeps(const CleanupArguments& arguments, const model::Selection& selection,
-                                    plan::Plan& plan);
+// Returns the keeps of the plan file and of --keep. `selection` limits --keep.
+// Returns kConfig if a name matches nothing, or if --reason has a date that is unreadable or has passed.
+Result<GivenKeeps> find_given_keeps(const CleanupArguments& arguments, const model::Selection& selection,
+                                    const plan::Plan& plan);
 
 // Stores keeps, writes them to the audit log, and prints the results. Not thread-safe.
 class KeepSteps {

@@ -36,7 +36,6 @@
 #include "daemon/cli/output.h"
 #include "daemon/cli/progress_line.h"
 #include "monitor/from_settings.h"
-#include "plan/narrow_plan.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -86,12 +85,13 @@ void print_bookie_activity(const std::string& bookie, const std::string& activit
 // One run of tidemark-cleanup. The constructor's arguments must outlive this object.
 class Cleanup {
  public:
-  Cleanup(const CleanupArguments& arguments, const CleanupSettings& settings, PlanFile& file, AdminSession& session,
-          RuleWatcher& rules)
+  Cleanup(const CleanupArguments& arguments, const CleanupSettings& settings, const PlanFile& file,
+          plan::Approvals given, AdminSession& session, RuleWatcher& rules)
       : arguments_(arguments),
         settings_(settings),
         file_(file),
-        plan_(file.plan),
+        plan_(file.plan()),
+        approvals_(std::move(given)),
         session_(session),
         cluster_(session),
         rules_(rules),
@@ -127,7 +127,7 @@ class Cleanup {
   Result<int> run(Duration wait) {
     if (has_plan()) {
       if (const auto connected = connect(); !connected) return connected.error();
-      const Result<bool> has_consent = get_consent(arguments_, settings_, plan_, rules_);
+      const Result<bool> has_consent = get_consent(arguments_, settings_, plan_, approvals_, rules_);
       if (!has_consent) return has_consent.error();
       if (!*has_consent) return kUsage;
     } else {
@@ -175,7 +175,7 @@ class Cleanup {
     cleanup::ExecuteSummary summary;
     if (has_plan()) {
       summary = execute_removals();
-      std::ranges::for_each(dry_run_notes(plan_, outcomes_, summary), print_line);
+      std::ranges::for_each(dry_run_notes(plan_, approvals_, outcomes_, summary), print_line);
     }
     if (report_early_stop(summary)) return kExitIncomplete;
     // Without --approve, --apply can still ask about the groups that are not approved.
@@ -205,7 +205,7 @@ class Cleanup {
   // True in a dry run of a plan that has no approval or refusal yet.
   bool previews_whole_plan() const {
     if (arguments_.apply || !arguments_.approve.empty()) return false;
-    return std::ranges::none_of(plan_.removals(), &plan::PlannedRemoval::approved);
+    return approvals_.approved_among(plan_.removals()).empty();
   }
 
   int apply(Duration wait) {
@@ -226,7 +226,7 @@ class Cleanup {
     if (has_plan()) summary = execute_removals();
     if (summary.removed > 0) wait_for_ledger_deletion(summary.storage, wait);
     if (report_early_stop(summary)) return kExitIncomplete;
-    print_escaped(prevention_advice(plan_, outcomes_, settings_));
+    print_escaped(prevention_advice(plan_, approvals_, outcomes_, settings_));
     BookieOutcome bookies;
     if (arguments_.compact) {
       bookies = bookies_->compact();
@@ -248,7 +248,7 @@ class Cleanup {
       print_last_command(kDecideAndRun, repeat_command(/*with_yes=*/false));
     } else if (summary.failed > 0) {
       print_last_command(kFixAndRun, repeat_command(may_repeat_yes));
-    } else if (summary.skipped_temporarily > 0 || confirmation_.has_temporary_skips) {
+    } else if (summary.skipped_temporarily > 0 || has_temporary_skips_) {
       print_last_command(kTryAgain, repeat_command(may_repeat_yes));
     } else if (!bookies.compaction_hint.empty()) {
       print_last_command(bookies.compaction_hint, compact_command());
@@ -290,11 +290,13 @@ class Cleanup {
       return bookies_->check(removal);
     };
     Preview preview(plan_, cluster_, options_);
-    const Result<Confirmation> confirmed = review_and_confirm(
-        file_, preview, questions, {check_for_confirmation, std::bind_front(&BookieSteps::predict_removal, &*bookies_)},
-        risks_, std::bind_front(&KeepSteps::store_from_prompt, &keeps_));
+    const Result<Confirmation> confirmed =
+        review_and_confirm(file_, approvals_, preview, questions,
+                           {check_for_confirmation, std::bind_front(&BookieSteps::predict_removal, &*bookies_)}, risks_,
+                           std::bind_front(&KeepSteps::store_from_prompt, &keeps_));
     if (!confirmed) return confirmed.error();
-    confirmation_ = *confirmed;
+    approvals_ = confirmed->approvals;
+    has_temporary_skips_ = confirmed->has_temporary_skips;
     const cleanup::BookieCautions confirmed_cautions = bookies_->cautions(shown);
     const Result<std::string> text = bookies_->check(shown);
     if (!text) return text.error();
@@ -307,14 +309,12 @@ class Cleanup {
 
   // Replaces the review under --yes: prints how the cleanup affects the bookies. Fails if the removal is refused.
   Result<void> check_without_asking() {
-    plan::RemovalTotals removal;
-    removal.subscriptions =
-        static_cast<std::size_t>(std::ranges::count_if(plan_.removals(), &plan::PlannedRemoval::approved));
+    plan::RemovalTotals removal{approvals_.approved_among(plan_.removals()).size(), {}};
     // Predicting the freed bytes doubles the requests, so skip it unless a bookie's safety check needs the number.
     if (bookies_->bookies().depends_on_freed_bytes()) {
       cleanup::ExecuteOptions options = options_;
       options.predicts_confirmation = false;
-      const Result<Preview::Effects> effects = Preview(plan_, cluster_, options).predict_approved_removals();
+      const Result<Preview::Effects> effects = Preview(plan_, cluster_, options).predict_approved_removals(approvals_);
       if (!effects) return effects.error();
       removal.frees = effects->removed.frees;
     }
@@ -373,31 +373,31 @@ class Cleanup {
   cleanup::ExecuteSummary execute_removals() {
     plan::Removals removals = plan_.removals();
     const std::size_t total = removals.size();
-    const std::size_t declined = std::erase_if(removals, [](const auto* removal) { return removal->declined; });
+    const std::size_t declined = std::erase_if(removals, [&](const auto* one) { return approvals_.is_declined(*one); });
     cleanup::ExecuteSummary summary = execute_with_progress(removals);
     // A confirmation has already shown the groups.
     if (!arguments_.apply || arguments_.yes)
-      print_escaped(approved_groups_table(plan_, outcomes_, stage(), terminal_options().width));
+      print_escaped(approved_groups_table(plan_, approvals_, outcomes_, stage(), terminal_options().width));
     for (const std::string& risk : risks_.new_lines(outcomes_)) print_line("Risk: " + risk);
     print_line(outcome_totals(summary, total, declined, stage()));
     return summary;
   }
 
   cleanup::ExecuteSummary execute_with_progress(const plan::Removals& removals) {
-    const auto is_checked = [&](const auto* removal) { return removal->approved || !arguments_.apply; };
+    const auto is_checked = [&](const auto* removal) { return approvals_.is_approved(*removal) || !arguments_.apply; };
     print_line("");
     SubscriptionProgress progress(arguments_.apply ? "Removing subscriptions" : "Checking subscriptions",
                                   static_cast<std::size_t>(std::ranges::count_if(removals, is_checked)));
     const bool is_preview = previews_whole_plan();
     auto options = options_;
     options.report = [&](const plan::PlannedRemoval& removal, const Outcome& outcome) {
-      if (removal.approved || is_preview) outcomes_.emplace(&removal, outcome);
+      if (approvals_.is_approved(removal) || is_preview) outcomes_.emplace(&removal, outcome);
       const bool needs_attention = outcome.kind == Outcome::kSkipped || outcome.kind == Outcome::kFailed;
-      const bool was_shown = removal.confirmed_skip_reason.has_value();
+      const bool was_shown = approvals_.confirmed(removal).skip_reason.has_value();
       if ((needs_attention && !was_shown) || arguments_.verbose) print_line(outcome_line(removal, outcome, stage()));
       if (is_checked(&removal)) progress.advance();
     };
-    return cleanup::execute(plan_, removals, cluster_, options);
+    return cleanup::execute(plan_, approvals_, removals, cluster_, options);
   }
 
   void wait_for_ledger_deletion(cleanup::StorageMeter& storage, Duration wait) {
@@ -414,8 +414,9 @@ class Cleanup {
 
   const CleanupArguments& arguments_;
   const CleanupSettings& settings_;
-  PlanFile& file_;
-  plan::Plan& plan_;
+  const PlanFile& file_;
+  const plan::Plan& plan_;
+  plan::Approvals approvals_;
   AdminSession& session_;
   cleanup::ClusterReader cluster_;
   RuleWatcher& rules_;
@@ -427,15 +428,9 @@ class Cleanup {
   std::optional<BookieSteps> bookies_;  // set by find_bookies()
   bool has_unseen_bookie_caution_ = false;
   KeepSteps keeps_{session_, std::bind_front(&Cleanup::open_audit_log, this)};
-  Confirmation confirmation_;
-  Outcomes outcomes_;  // of the approved removals, or of all if previews_whole_plan()
+  bool has_temporary_skips_ = false;  // see Confirmation
+  Outcomes outcomes_;                 // of the approved removals, or of all if previews_whole_plan()
 };
-
-// True if the run has --keep, and nothing that is approved or to be compacted. The plan's age then does not matter.
-bool asks_only_for_keeps(const CleanupArguments& arguments, const plan::Plan& plan) {
-  return !arguments.keep.empty() && !arguments.compact &&
-         std::ranges::none_of(plan.removals(), &plan::PlannedRemoval::approved);
-}
 
 // Runs tidemark-cleanup and returns its exit code. An error means that nothing was removed or compacted.
 Result<int> run_cleanup(const CleanupArguments& arguments) {
@@ -449,29 +444,32 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
   if (!wait) return wait.error().at("--wait");
   const auto max_age = parse_duration(arguments.max_age);
   if (!max_age) return max_age.error().at("--max-age");
-  auto file = arguments.plan.empty() ? Result<PlanFile>() : PlanFile::load(arguments.plan);
-  if (!file) return file.error();
   const Result<model::Selection> selection = parse_selection_for_removal(arguments.selection);
   if (!selection) return selection.error();
-  if (const Result<void> narrowed = plan::narrow_plan(file->plan, *selection); !narrowed) return narrowed.error();
-  const std::string matches = approve_matching(arguments.approve, file->plan);
-  const Result<GivenKeeps> keeps = take_given_keeps(arguments, *selection, file->plan);
+  const auto file = arguments.plan.empty() ? Result<PlanFile>() : PlanFile::load(arguments.plan, *selection);
+  if (!file) return file.error();
+  const Result<GivenKeeps> keeps = find_given_keeps(arguments, *selection, file->plan());
   if (!keeps) return keeps.error();
+  const GivenApprovals given = approve_matching(arguments.approve, file->plan());
+  const plan::Approvals approvals = given.approvals.with_keeps(keeps->named_members);
   const Result<void> is_fresh = arguments.plan.empty() || arguments.keeps_only
                                     ? Result<void>()
-                                    : check_plan_age(file->plan, arguments.plan, *max_age);
+                                    : check_plan_age(file->plan(), arguments.plan, *max_age);
   if (!is_fresh && keeps->empty()) return is_fresh.error();
-  const auto settings = CleanupSettings::load(arguments.common, file->plan.source);
+  const auto settings = CleanupSettings::load(arguments.common, file->plan().source);
   if (!settings) return settings.error();
   const auto session = AdminSession::create(settings->all, settings->cluster);
   if (!session) return session.error();
   Result<RuleWatcher> rules = RuleWatcher::create(*settings, *file);
   if (!rules) return rules.error();
-  print_escaped(matches);
-  Cleanup run(arguments, *settings, *file, **session, *rules);
+  print_escaped(given.text);
+  Cleanup run(arguments, *settings, *file, approvals, **session, *rules);
   if (const Result<void> stored = run.store_keeps(*keeps); !stored) return stored.error();
   Result<int> status = static_cast<int>(kClean);
-  if (!is_fresh && !asks_only_for_keeps(arguments, file->plan)) status = is_fresh.error();
+  // The plan's age does not matter to a run that has --keep, and nothing that is approved or to be compacted.
+  const bool asks_only_for_keeps =
+      !arguments.keep.empty() && !arguments.compact && approvals.approved_among(file->plan().removals()).empty();
+  if (!is_fresh && !asks_only_for_keeps) status = is_fresh.error();
   if (is_fresh && !arguments.keeps_only) status = run.run(*wait);
   if (!run.has_failed_keep()) return status;
   if (!status) print_error(status.error());

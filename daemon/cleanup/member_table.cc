@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
-#include <numeric>
 #include <optional>
 #include <utility>
 
@@ -45,31 +44,30 @@ std::vector<std::string> state_and_backlog_cells(const PlannedRemoval& member, T
 
 }  // namespace
 
-std::vector<std::size_t> member_indexes_by_backlog(const plan::PlannedGroup& group) {
-  std::vector<std::size_t> order(group.members.size());
-  std::iota(order.begin(), order.end(), std::size_t{0});
+plan::Removals members_by_backlog(const plan::PlannedGroup& group) {
+  plan::Removals order = group.removals();
   // A subscription whose backlog size is unknown comes first, because it may be the largest.
-  std::ranges::stable_sort(order, std::greater<>(), [&](std::size_t index) {
-    return sum_over_partitions(group.members[index], &PlannedCursor::backlog_bytes).value_or(INT64_MAX);
+  std::ranges::stable_sort(order, std::greater<>(), [](const PlannedRemoval* member) {
+    return sum_over_partitions(*member, &PlannedCursor::backlog_bytes).value_or(INT64_MAX);
   });
   return order;
 }
 
-std::string member_table(const plan::PlannedGroup& group, TimeMs now, std::size_t max_rows, std::size_t width) {
+std::string member_table(const plan::PlannedGroup& group, const plan::Approvals& approvals, TimeMs now,
+                         std::size_t max_rows, std::size_t width) {
   const bool has_own_names =
       std::ranges::any_of(group.members, [&](const auto& member) { return member.subscription != group.name; });
   report::TableHeader header{
       "  #", {"TOPIC"}, {"STATE", "PINNED", "BACKLOG", "BACKLOG AGE", "INACTIVE FOR"}, {"STATE", "BACKLOG AGE"}};
   if (has_own_names) header.names.emplace_back("SUBSCRIPTION");
   std::vector<report::TableRow> rows;
-  for (const auto index : member_indexes_by_backlog(group)) {
+  for (const PlannedRemoval* member : members_by_backlog(group)) {
     if (rows.size() == max_rows) break;
-    const auto& member = group.members[index];
     report::TableRow row;
-    row.head = fmt::format("  {}{}", rows.size() + 1, member.kept ? " (kept)" : "");
-    row.names.emplace_back(model::without_domain(member.topic).substr(group.ns.size() + 1));
-    if (has_own_names) row.names.push_back(member.subscription);
-    row.values = state_and_backlog_cells(member, now);
+    row.head = fmt::format("  {}{}", rows.size() + 1, approvals.is_kept(*member) ? " (kept)" : "");
+    row.names.emplace_back(model::without_domain(member->topic).substr(group.ns.size() + 1));
+    if (has_own_names) row.names.push_back(member->subscription);
+    row.values = state_and_backlog_cells(*member, now);
     rows.push_back(std::move(row));
   }
   return report::render_table(header, std::move(rows), width, false);

@@ -3,18 +3,18 @@
 
 #include <cstddef>
 #include <string>
-#include <vector>
 
-#include "plan/plan.h"
+#include "plan/approvals.h"
 
 namespace tidemark::daemon {
 
-// Returns the indexes of the group's subscriptions, largest backlog first. member_table() numbers its rows from 1 in
+// Returns the group's subscriptions, largest backlog first. member_table() numbers its rows from 1 in
 // this order.
-std::vector<std::size_t> member_indexes_by_backlog(const plan::PlannedGroup& group);
+plan::Removals members_by_backlog(const plan::PlannedGroup& group);
 
 // Renders a table of the group's `max_rows` largest subscriptions, with their backlogs and their ages at `now`. It is
 // at most `width` columns wide, where 0 means unlimited. Unprintable characters are escaped.
-std::string member_table(const plan::PlannedGroup& group, TimeMs now, std::size_t max_rows, std::size_t width);
+std::string member_table(const plan::PlannedGroup& group, const plan::Approvals& approvals, TimeMs now,
+                         std::size_t max_rows, std::size_t width);
 
 }  // namespace tidemark::daemon

@@ -7,18 +7,20 @@
 
 #include "base/units.h"
 #include "daemon/cli/plan_bytes.h"
+#include "plan/narrow_plan.h"
 #include "plan/plan_formats.h"
 
 namespace tidemark::daemon {
 
-Result<PlanFile> PlanFile::load(const std::string& path) {
+Result<PlanFile> PlanFile::load(const std::string& path, const model::Selection& selection) {
   const FileStamp stamp = stamp_of(path);
   auto bytes = read_plan_bytes(path);
   if (!bytes) return bytes.error();
   auto plan = plan::parse_plan(*bytes, path);
+  if (plan) plan = plan::narrow_plan(std::move(*plan), selection);
   if (!plan) return plan.error();
   PlanFile file;
-  file.plan = std::move(*plan);
+  file.plan_ = std::move(*plan);
   file.stamp_ = stamp;
   file.bytes_ = std::move(*bytes);
   if (std::error_code ignored; std::filesystem::is_regular_file(path, ignored)) file.path_ = path;

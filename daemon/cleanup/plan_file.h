@@ -4,6 +4,7 @@
 
 #include "base/result.h"
 #include "daemon/sources/file_stamp.h"
+#include "model/selection.h"
 #include "plan/plan.h"
 
 namespace tidemark::daemon {
@@ -11,16 +12,18 @@ namespace tidemark::daemon {
 // A cleanup plan loaded from a file. Not thread-safe.
 class PlanFile {
  public:
-  // Reads a plan. Returns kIo if the file is unreadable, and kMalformed if it is invalid.
-  static Result<PlanFile> load(const std::string& path);
+  // Reads a plan, and narrows it to `selection`. Returns kIo if the file is unreadable, kMalformed if it is invalid,
+  // and the errors of plan::narrow_plan().
+  static Result<PlanFile> load(const std::string& path, const model::Selection& selection);
 
   // Returns kConfig if the file was edited after it was loaded, because the user may have marked a subscription to
   // keep.
   Result<void> check_unchanged() const;
 
-  plan::Plan plan;
+  const plan::Plan& plan() const { return plan_; }
 
  private:
+  plan::Plan plan_;
   std::string path_;      // empty unless the plan comes from a regular file
   FileStamp stamp_ = {};  // from before the file was read
   std::string bytes_;     // the file as it was loaded

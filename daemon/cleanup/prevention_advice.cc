@@ -15,10 +15,10 @@ namespace tidemark::daemon {
 namespace {
 
 // Returns the namespaces with a subscription that a person wants to stay. The expiration preview would not know of it.
-std::set<std::string_view> namespaces_with_keeps(const plan::Plan& plan) {
+std::set<std::string_view> namespaces_with_keeps(const plan::Plan& plan, const plan::Approvals& approvals) {
   std::set<std::string_view> namespaces;
   for (const plan::PlannedRemoval* member : plan.all_members()) {
-    if (member->kept || member->declined) namespaces.insert(model::namespace_of(member->topic));
+    if (approvals.is_declined(*member)) namespaces.insert(model::namespace_of(member->topic));
   }
   for (const plan::PlanKeep& keep : plan.unlisted_keeps) namespaces.insert(model::namespace_of(keep.topic));
   return namespaces;
@@ -26,14 +26,15 @@ std::set<std::string_view> namespaces_with_keeps(const plan::Plan& plan) {
 
 }  // namespace
 
-std::string prevention_advice(const plan::Plan& plan, const Outcomes& outcomes, const CleanupSettings& settings) {
+std::string prevention_advice(const plan::Plan& plan, const plan::Approvals& approvals, const Outcomes& outcomes,
+                              const CleanupSettings& settings) {
   constexpr std::size_t kMaxNamespaces = 3;
   const auto is_removed = [&](const plan::PlannedRemoval& member) {
     return outcomes.contains(&member) && outcomes.at(&member).kind == cleanup::Outcome::kRemoved;
   };
   std::map<std::string_view, std::string_view> largest_by_advice;
   std::vector<std::string> leaking_namespaces;
-  std::set<std::string_view> excluded = namespaces_with_keeps(plan);
+  std::set<std::string_view> excluded = namespaces_with_keeps(plan, approvals);
   for (const plan::PlannedGroup& group : plan.groups) {
     if (std::ranges::none_of(group.members, is_removed)) continue;
     largest_by_advice.try_emplace(group.prevention, group.name);

@@ -4,23 +4,22 @@
 
 namespace tidemark::daemon {
 
-Result<Preview::Effects> Preview::predict_approved_removals(const std::set<std::string_view>& topics) {
-  auto approved = plan_.removals();
-  std::erase_if(approved, [&](const auto* removal) {
-    const bool is_wanted = topics.empty() || topics.contains(removal->topic);
-    return !removal->approved || !is_wanted;
-  });
+Result<Preview::Effects> Preview::predict_approved_removals(const plan::Approvals& approvals,
+                                                            const std::set<std::string_view>& topics) {
+  plan::Removals wanted = plan_.removals();
+  if (!topics.empty()) std::erase_if(wanted, [&](const auto* removal) { return !topics.contains(removal->topic); });
+  const plan::Removals approved = approvals.approved_among(std::move(wanted));
   SubscriptionProgress progress("Checking subscriptions", approved.size());
   auto options = options_;
   Effects total;
-  for (const auto& removals : cleanup::removals_by_topic(approved)) {
+  for (const auto& removals : cleanup::removals_by_topic(approved, approvals)) {
     auto& effects = cached_effects_[removals];
     if (effects.outcomes.empty()) {
       options.report = [&](const auto& removal, const auto& outcome) {
         effects.outcomes.emplace(&removal, outcome);
         progress.advance();
       };
-      const auto summary = cleanup::execute(plan_, removals, cluster_, options, namesakes_);
+      const auto summary = cleanup::execute(plan_, approvals, removals, cluster_, options, namesakes_);
       if (summary.stopped) {
         cached_effects_.erase(removals);
         return *summary.stopped;

@@ -29,7 +29,8 @@ class Preview {
 
   // Predicts the effects of the approved removals on `topics`, or on all topics if `topics` is empty. Fails if the
   // daemon's history is unreadable, or if requests to the cluster keep failing.
-  Result<Effects> predict_approved_removals(const std::set<std::string_view>& topics = {});
+  Result<Effects> predict_approved_removals(const plan::Approvals& approvals,
+                                            const std::set<std::string_view>& topics = {});
 
  private:
   const plan::Plan& plan_;

@@ -72,6 +72,22 @@ report::TableRow approved_group_row(const plan::PlannedGroup& group, const plan:
   return row;
 }
 
+// Sums up a dry run in one line.
+std::string approval_text(const plan::RemovalTotals& approved, const plan::RemovalTotals& waiting,
+                          std::size_t declined) {
+  auto text = fmt::format("Approved: {}, freeing {}.", counted(approved.subscriptions, "subscription"),
+                          to_text(approved.frees));
+  if (waiting.subscriptions > 0) {
+    text += " Waiting for approval: " + counted(waiting.subscriptions, "subscription");
+    // After a decline, omit the size, because it can include data that a declined subscription still pins.
+    const std::string_view another = waiting.frees.known ? "another " : "";
+    if (declined == 0) text += fmt::format(", freeing {}{}", another, to_text(waiting.frees));
+    text += '.';
+  }
+  if (declined > 0) text += fmt::format(" Kept in the plan: {}.", counted(declined, "subscription"));
+  return text;
+}
+
 }  // namespace
 
 bool counts_as_removed(const cleanup::Outcome& outcome, RemovalStage stage) {
@@ -79,15 +95,13 @@ bool counts_as_removed(const cleanup::Outcome& outcome, RemovalStage stage) {
   return outcome.kind == cleanup::Outcome::kRemoved;
 }
 
-std::string approved_groups_table(const plan::Plan& plan, const Outcomes& outcomes, RemovalStage stage,
-                                  std::size_t width) {
+std::string approved_groups_table(const plan::Plan& plan, const plan::Approvals& approvals, const Outcomes& outcomes,
+                                  RemovalStage stage, std::size_t width) {
   const bool shows_owner = !std::ranges::all_of(plan.groups, &std::string::empty, &plan::PlannedGroup::owner);
   std::vector<report::TableRow> rows;
   for (const plan::PlannedGroup& group : plan.groups) {
-    plan::Removals approved;
-    for (const plan::PlannedRemoval& member : group.members) {
-      if (member.approved && outcomes.contains(&member)) approved.push_back(&member);
-    }
+    plan::Removals approved = approvals.approved_among(group.removals());
+    std::erase_if(approved, [&](const plan::PlannedRemoval* member) { return !outcomes.contains(member); });
     if (approved.empty()) continue;
     report::TableRow& row = rows.emplace_back(approved_group_row(group, approved, outcomes, stage));
     if (shows_owner) row.names.push_back(group.owner.empty() ? "unknown" : group.owner);
@@ -117,20 +131,21 @@ std::string outcome_totals(const cleanup::ExecuteSummary& summary, std::size_t t
                      summary.failed);
 }
 
-std::vector<std::string> dry_run_notes(const plan::Plan& plan, const Outcomes& outcomes,
-                                       const cleanup::ExecuteSummary& summary) {
+std::vector<std::string> dry_run_notes(const plan::Plan& plan, const plan::Approvals& approvals,
+                                       const Outcomes& outcomes, const cleanup::ExecuteSummary& summary) {
   std::size_t approved = 0;
   std::size_t uninspected = 0;
   std::size_t with_new_risk = 0;
   bool awaits_first_approval = false;
   for (const auto& [removal, outcome] : outcomes) {
-    if (removal->approved && outcome.kind != cleanup::Outcome::kGone) ++approved;
+    if (approvals.is_approved(*removal) && outcome.kind != cleanup::Outcome::kGone) ++approved;
     if (outcome.is_uninspected) ++uninspected;
     if (outcome.has_unseen_caution) ++with_new_risk;
     if (outcome.kind == cleanup::Outcome::kUnapproved) awaits_first_approval = true;
   }
-  const auto kept = static_cast<std::size_t>(std::ranges::count_if(plan.removals(), &plan::PlannedRemoval::declined));
-  std::vector<std::string> lines{plan::approval_text({approved, summary.storage.predicted()}, summary.waiting, kept)};
+  const auto is_declined = [&](const plan::PlannedRemoval* member) { return approvals.is_declined(*member); };
+  const auto kept = static_cast<std::size_t>(std::ranges::count_if(plan.removals(), is_declined));
+  std::vector<std::string> lines{approval_text({approved, summary.storage.predicted()}, summary.waiting, kept)};
   if (awaits_first_approval) {
     lines.emplace_back(
         "To approve a group, set `approved: true` in the plan, pass --approve GLOB, or use --apply on a terminal.");

@@ -13,7 +13,7 @@
 #include "cleanup/apply/executor.h"
 #include "cleanup/apply/storage_meter.h"
 #include "detector/compaction/removal_outcome.h"
-#include "plan/plan.h"
+#include "plan/approvals.h"
 
 namespace tidemark::daemon {
 
@@ -28,8 +28,8 @@ bool counts_as_removed(const cleanup::Outcome& outcome, RemovalStage stage);
 
 // Returns an escaped table with one row for each group that has an approved member in `outcomes`, or an empty string if
 // there is none. A `width` of 0 means unlimited.
-std::string approved_groups_table(const plan::Plan& plan, const Outcomes& outcomes, RemovalStage stage,
-                                  std::size_t width);
+std::string approved_groups_table(const plan::Plan& plan, const plan::Approvals& approvals, const Outcomes& outcomes,
+                                  RemovalStage stage, std::size_t width);
 
 // Describes one subscription, as in "skipped persistent://acme/shop/orders [export]: 1 consumer is connected".
 std::string outcome_line(const plan::PlannedRemoval& removal, const cleanup::Outcome& outcome, RemovalStage stage);
@@ -41,8 +41,8 @@ std::string outcome_totals(const cleanup::ExecuteSummary& summary, std::size_t t
 
 // Says what is approved, and how a real run could differ from the dry run. `outcomes` has unapproved subscriptions only
 // if the plan has no approval or refusal yet.
-std::vector<std::string> dry_run_notes(const plan::Plan& plan, const Outcomes& outcomes,
-                                       const cleanup::ExecuteSummary& summary);
+std::vector<std::string> dry_run_notes(const plan::Plan& plan, const plan::Approvals& approvals,
+                                       const Outcomes& outcomes, const cleanup::ExecuteSummary& summary);
 
 // Returns what the checks of the removals can miss, if one has a backlog, and their effect on the disks, if a bookie
 // has reported its usage.

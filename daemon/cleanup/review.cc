@@ -68,10 +68,11 @@ bool matches_answer(std::string_view answer, std::string_view word) {
   return answer == word || answer == word.substr(0, 1);
 }
 
-std::string kept_members_text(const PlannedGroup& group) {
+std::string kept_members_text(const PlannedGroup& group, const plan::Approvals& approvals) {
   std::vector<std::string> kept;
   for (const auto& member : group.members) {
-    if (member.kept) kept.push_back(fmt::format("{} on {}", member.subscription, model::without_domain(member.topic)));
+    if (approvals.is_kept(member))
+      kept.push_back(fmt::format("{} on {}", member.subscription, model::without_domain(member.topic)));
   }
   return kept.empty() ? "" : abbreviated_name_list({kept.begin(), kept.end()}) + " (your choice)";
 }
@@ -106,13 +107,13 @@ std::string connected_members_text(const PlannedGroup& group, const Preview::Eff
 }
 
 // Returns the members in the table rows that the `words` after the answer "keep" number, or none if a word is invalid.
-std::vector<PlannedRemoval*> parse_keep_answer(PlannedGroup& group, const std::vector<std::string>& words) {
-  std::vector<PlannedRemoval*> members;
-  const auto order = member_indexes_by_backlog(group);
+plan::Removals parse_keep_answer(const PlannedGroup& group, const std::vector<std::string>& words) {
+  plan::Removals members;
+  const auto order = members_by_backlog(group);
   for (const auto& word : words) {
     const auto number = parse_number<std::size_t>(word).value_or(0);
     if (number < 1 || number > group.members.size()) return {};
-    PlannedRemoval* member = &group.members[order[number - 1]];
+    const PlannedRemoval* member = order[number - 1];
     if (std::ranges::count(members, member) == 0) members.push_back(member);
   }
   return members;
@@ -121,10 +122,11 @@ std::vector<PlannedRemoval*> parse_keep_answer(PlannedGroup& group, const std::v
 // The interactive dialog that asks the user about each group of subscriptions, and then for a final confirmation.
 class Review {
  public:
-  Review(PlanFile& file, Preview& preview, PromptMode questions, const BookieCallbacks& bookies, ShownRisks& risks,
-         const StoreKeeps& store_keeps)
+  Review(const PlanFile& file, plan::Approvals given, Preview& preview, PromptMode questions,
+         const BookieCallbacks& bookies, ShownRisks& risks, const StoreKeeps& store_keeps)
       : file_(file),
-        plan_(file.plan),
+        plan_(file.plan()),
+        approvals_(std::move(given)),
         preview_(preview),
         bookies_(bookies),
         risks_(risks),
@@ -146,7 +148,7 @@ class Review {
       if (*step == Step::kBack) {
         index -= std::min<std::size_t>(index, 1);
       } else if (index == count) {
-        return confirmation_;
+        return Confirmation{std::move(approvals_), has_temporary_skips_};
       } else {
         index = *step == Step::kQuit ? count : next_unanswered(index + 1);
       }
@@ -161,8 +163,8 @@ class Review {
   // group.
   std::size_t next_unanswered(std::size_t index) {
     for (; index < plan_.groups.size(); ++index) {
-      PlannedGroup& group = plan_.groups[index];
-      switch (group.answer) {
+      const PlannedGroup& group = plan_.groups[index];
+      switch (approvals_.of(group)) {
         case Answer::kNone:
           if (!is_gone(group)) return index;
           print_dialog_text(fmt::format("Already gone: {} in {}", group.name, group.ns));
@@ -179,26 +181,19 @@ class Review {
   }
 
   // True if none of the group's subscriptions exists anymore, as when an earlier run has removed them.
-  bool is_gone(PlannedGroup& group) {
-    const Result<Preview::Effects> effects = effects_assuming_approval(group, true);
+  bool is_gone(const PlannedGroup& group) {
+    const Result<Preview::Effects> effects = effects_if(group, Answer::kApproved);
     if (!effects) return false;
     return std::ranges::all_of(group.members, [&](const PlannedRemoval& member) {
-      return !member.kept && effects->outcomes.at(&member).kind == Outcome::kGone;
+      return !approvals_.is_kept(member) && effects->outcomes.at(&member).kind == Outcome::kGone;
     });
   }
 
-  // Predicts the cleanup's effects on the group's topics, assuming that the group is approved or not, as `approved`
-  // says. Leaves the actual approvals unchanged.
-  Result<Preview::Effects> effects_assuming_approval(PlannedGroup& group, bool approved) {
+  // Predicts the cleanup's effects on the group's topics, if the user gave this answer.
+  Result<Preview::Effects> effects_if(const PlannedGroup& group, Answer answer) {
     std::set<std::string_view> topics;
-    std::vector<bool> before;
-    for (auto& member : group.members) {
-      topics.insert(member.topic);
-      before.push_back(std::exchange(member.approved, approved && !member.kept));
-    }
-    auto effects = preview_.predict_approved_removals(topics);
-    for (std::size_t i = 0; i < before.size(); ++i) group.members[i].approved = before[i];
-    return effects;
+    for (const PlannedRemoval& member : group.members) topics.insert(member.topic);
+    return preview_.predict_approved_removals(approvals_.with(group.removals(), answer), topics);
   }
 
   // Prints a subscription group's details. `without` is the dry run's result if the group is not approved, and `with`
@@ -207,7 +202,7 @@ class Review {
                            const Preview::Effects& with) const {
     print_labeled_field("Members:", plan::describe_group_members(group.members));
     if (group.not_listed > 0) print_labeled_field("Not listed:", counted(group.not_listed, "other idle member"));
-    print_labeled_field("Kept:", kept_members_text(group));
+    print_labeled_field("Kept:", kept_members_text(group, approvals_));
     const bool has_failed_check = print_remaining_members(group, with.outcomes);
     print_labeled_field("Connected:", has_failed_check ? "unknown" : connected_members_text(group, with));
     print_labeled_field("Backlog age:", plan::describe_backlog_ages(group.members));
@@ -226,7 +221,7 @@ class Review {
   }
 
   void list_members(const PlannedGroup& group, std::size_t max_rows) {
-    std::cerr << member_table(group, plan_.created_ms, max_rows, terminal_options().width);
+    std::cerr << member_table(group, approvals_, plan_.created_ms, max_rows, terminal_options().width);
     if (group.members.size() > max_rows)
       print_dialog_text(fmt::format(
           "Type 'list' to see {}.{}", counted(group.members.size() - max_rows, "more member"),
@@ -239,12 +234,12 @@ class Review {
   Result<void> show_group(std::size_t index) {
     constexpr std::size_t kShownMembers = 5;
     constexpr std::size_t kShownWithLookalikes = 100;
-    auto& group = plan_.groups[index];
+    const auto& group = plan_.groups[index];
     std::cerr << "\n";
     print_dialog_text(fmt::format("[{}/{}] {} in {}", index + 1, plan_.groups.size(), group.name, group.ns));
-    const auto without = effects_assuming_approval(group, false);
+    const auto without = effects_if(group, Answer::kDeclined);
     if (!without) return without.error();
-    const auto with = effects_assuming_approval(group, true);
+    const auto with = effects_if(group, Answer::kApproved);
     if (!with) return with.error();
     print_group_details(group, *without, *with);
     list_members(group, plan::may_have_lookalikes(group) ? kShownWithLookalikes : kShownMembers);
@@ -253,7 +248,7 @@ class Review {
 
   // Lets the user see whether the disks need more removals.
   Result<void> show_outcome_so_far() {
-    const Result<Preview::Effects> effects = preview_.predict_approved_removals();
+    const Result<Preview::Effects> effects = preview_.predict_approved_removals(approvals_);
     if (!effects) return effects.error();
     if (effects->removed.subscriptions > 0)
       print_dialog_text(
@@ -262,7 +257,7 @@ class Review {
   }
 
   Result<Step> ask_about(std::size_t index) {
-    auto& group = plan_.groups[index];
+    const auto& group = plan_.groups[index];
     if (const auto shown = show_group(index); !shown) return shown.error();
     while (true) {
       const auto answer = ask("Remove? [y]es, [n]o, [l]ist, [b]ack, [q]uit: ");
@@ -280,30 +275,30 @@ class Review {
         print_dialog_text("Type one of the letters in brackets, or 'keep' and member numbers.");
         continue;
       }
-      const std::vector<PlannedRemoval*> kept = parse_keep_answer(group, {words.begin() + 1, words.end()});
+      const plan::Removals kept = parse_keep_answer(group, {words.begin() + 1, words.end()});
       if (kept.empty()) {
         print_dialog_text(
             fmt::format("No member was kept. Type 'keep' and numbers from 1 to {}.", group.members.size()));
         continue;
       }
-      for (PlannedRemoval* member : kept) member->kept = true;
-      if (const Result<void> stored = store_keeps_({kept.begin(), kept.end()}); !stored) return stored.error();
+      approvals_ = approvals_.with_keeps(kept);
+      if (const Result<void> stored = store_keeps_(kept); !stored) return stored.error();
       // "keep" has changed which subscriptions would be removed, so the user must approve the group again.
-      record_group_answer(group, group.answer == Answer::kDeclined ? Answer::kDeclined : Answer::kNone);
+      if (approvals_.of(group) == Answer::kApproved) record_group_answer(group, Answer::kNone);
       if (const auto shown = show_group(index); !shown) return shown.error();
     }
   }
 
   // Approves the group, and with it the risks that its question has shown.
-  Result<Step> approve(PlannedGroup& group) {
-    const Result<Preview::Effects> effects = effects_assuming_approval(group, true);
+  Result<Step> approve(const PlannedGroup& group) {
+    const Result<Preview::Effects> effects = effects_if(group, Answer::kApproved);
     if (!effects) return effects.error();
     risks_.add(effects->outcomes);
     return record_group_answer(group, Answer::kApproved);
   }
 
-  static Step record_group_answer(PlannedGroup& group, Answer answer) {
-    group.set_answer(answer);
+  Step record_group_answer(const PlannedGroup& group, Answer answer) {
+    approvals_ = approvals_.with(group.removals(), answer);
     return Step::kNext;
   }
 
@@ -311,29 +306,25 @@ class Review {
   // stay even if they pass the checks later.
   Step record_confirmation(const Preview::Effects& effects) {
     risks_.add(effects.outcomes);
-    for (auto& group : plan_.groups) {
-      for (auto& member : group.members) {
-        if (!member.approved) continue;
-        const Outcome& outcome = effects.outcomes.at(&member);
-        member.is_confirmed_without_inspection = outcome.is_uninspected;
-        // The confirmation is the last word on the effects, because they depend on the other answers.
-        std::erase_if(member.cautions, plan::is_joint_effect);
-        member.cautions.insert(outcome.cautions.begin(), outcome.cautions.end());
-        if (outcome.is_temporary) confirmation_.has_temporary_skips = true;
-        if (outcome.kind == Outcome::kSkipped) member.confirmed_skip_reason = outcome.detail;
-      }
+    std::map<const PlannedRemoval*, plan::Confirmed> confirmed;
+    for (const PlannedRemoval* member : approvals_.approved_among(plan_.removals())) {
+      const Outcome& outcome = effects.outcomes.at(member);
+      confirmed[member] = {.cautions = outcome.cautions, .is_uninspected = outcome.is_uninspected};
+      if (outcome.kind == Outcome::kSkipped) confirmed[member].skip_reason = outcome.detail;
+      if (outcome.is_temporary) has_temporary_skips_ = true;
     }
+    approvals_ = approvals_.with_confirmation(std::move(confirmed));
     return Step::kNext;
   }
 
   // Prints one row for each approved group, one line for each member that stays or could not be checked, and the risks
   // that no question has shown.
   void print_approved_removals(const Outcomes& outcomes) const {
-    std::cerr << approved_groups_table(plan_, outcomes, RemovalStage::kConfirmation, terminal_options().width);
+    std::cerr << approved_groups_table(plan_, approvals_, outcomes, RemovalStage::kConfirmation,
+                                       terminal_options().width);
     for (const PlannedGroup& group : plan_.groups) {
-      const std::string kept = kept_members_text(group);
-      if (!kept.empty() && std::ranges::any_of(group.members, &PlannedRemoval::approved))
-        print_dialog_text("Kept: " + kept);
+      const std::string kept = kept_members_text(group, approvals_);
+      if (!kept.empty() && !approvals_.approved_among(group.removals()).empty()) print_dialog_text("Kept: " + kept);
     }
     for (const auto& [removal, outcome] : outcomes) {
       if (outcome.kind == Outcome::kSkipped)
@@ -346,7 +337,7 @@ class Review {
   }
 
   Result<Step> confirm(bool can_go_back) {
-    const auto effects = preview_.predict_approved_removals();
+    const auto effects = preview_.predict_approved_removals(approvals_);
     if (!effects) return effects.error();
     std::cerr << "\n";
     print_approved_removals(effects->outcomes);
@@ -376,15 +367,16 @@ class Review {
     return Error{Errc::kConfig, "not confirmed, so nothing was removed or compacted."};
   }
 
-  PlanFile& file_;
-  plan::Plan& plan_;
+  const PlanFile& file_;
+  const plan::Plan& plan_;
+  plan::Approvals approvals_;
   Preview& preview_;
   const BookieCallbacks& bookies_;
   ShownRisks& risks_;
   const StoreKeeps& store_keeps_;
   bool has_explained_keep_ = false;
   bool asks_about_groups_;
-  Confirmation confirmation_;
+  bool has_temporary_skips_ = false;
 };
 
 }  // namespace
@@ -400,10 +392,10 @@ bool confirm_without_daemon(const std::string& risk) {
   return matches_answer(ask("Continue without a daemon? [y]es, [n]o: "), "yes");
 }
 
-Result<Confirmation> review_and_confirm(PlanFile& file, Preview& preview, PromptMode questions,
-                                        const BookieCallbacks& bookies, ShownRisks& risks,
+Result<Confirmation> review_and_confirm(const PlanFile& file, const plan::Approvals& given, Preview& preview,
+                                        PromptMode questions, const BookieCallbacks& bookies, ShownRisks& risks,
                                         const StoreKeeps& store_keeps) {
-  return Review(file, preview, questions, bookies, risks, store_keeps).run();
+  return Review(file, given, preview, questions, bookies, risks, store_keeps).run();
 }
 
 }  // namespace tidemark::daemon

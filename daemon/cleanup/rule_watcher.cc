@@ -43,7 +43,7 @@ Result<RuleWatcher> RuleWatcher::create(const CleanupSettings& settings, const P
 
 RuleWatcher::RuleWatcher(const CleanupSettings& settings, const PlanFile& file, SourceReader reader)
     : file_(&file), own_(settings), reader_(std::move(reader)), config_stamp_(stamp_of(settings.arguments.config)) {
-  for (const plan::PlannedRemoval* member : file.plan.all_members())
+  for (const plan::PlannedRemoval* member : file.plan().all_members())
     places_.only_namespaces.emplace(cleanup::two_part_namespace_of(member->topic));
 }
 

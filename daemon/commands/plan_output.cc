@@ -75,7 +75,7 @@ Result<void> PlanOutput::replace(const std::function<void(std::ostream&)>& write
   if (Result<void> opened = out.open(file_, OutputFile::Mode::kAtomic); !opened) return opened;
   write_content(out.stream());
   if (Result<void> finished = out.finish(); !finished) return finished;
-  const auto approved = std::ranges::count(replaced->groups, plan::Answer::kApproved, &plan::PlannedGroup::answer);
+  const auto approved = std::ranges::count_if(replaced->groups, &plan::PlannedGroup::approved);
   if (approved > 0) {
     print_note(fmt::format("Dropped the approval of {} in the previous {}. An approval is never carried over.",
                            counted(approved, "group"), file_));

@@ -18,7 +18,7 @@ bool lacks_owners_of_members(const Plan& plan) {
 
 }  // namespace
 
-Result<void> narrow_plan(Plan& plan, const model::Selection& selection) {
+Result<Plan> narrow_plan(Plan plan, const model::Selection& selection) {
   if (!selection.owners.empty() && lacks_owners_of_members(plan))
     return Error{Errc::kConfig, "--owner: this plan does not give the owner of each subscription. Write a new plan."};
   const auto is_selected = [&](const PlannedRemoval& member) {
@@ -35,7 +35,7 @@ Result<void> narrow_plan(Plan& plan, const model::Selection& selection) {
     group.overlap.clear();
   }
   std::erase_if(plan.groups, [](const PlannedGroup& group) { return group.members.empty(); });
-  if (!plan.groups.empty() || plan.unselected.empty()) return {};
+  if (!plan.groups.empty() || plan.unselected.empty()) return plan;
   return Error{Errc::kConfig, "the plan lists no subscription that --owner, --tenant, --namespace and --topic select"};
 }
 

@@ -479,12 +479,10 @@ std::optional<Duration> PlannedRemoval::longest_override(const config::Overrides
   return longest;
 }
 
-void PlannedGroup::set_answer(Answer given) {
-  answer = given;
-  for (auto& member : members) {
-    member.declined = member.kept || answer == Answer::kDeclined;
-    member.approved = !member.kept && answer == Answer::kApproved;
-  }
+Removals PlannedGroup::removals() const {
+  Removals all;
+  for (const PlannedRemoval& member : members) all.push_back(&member);
+  return all;
 }
 
 Removals Plan::removals() const {
@@ -505,20 +503,6 @@ model::FreedStorage Plan::frees() const {
   model::FreedStorage total;
   for (const auto* removal : removals()) total += removal->frees();
   return total;
-}
-
-std::string approval_text(const RemovalTotals& approved, const RemovalTotals& waiting, std::size_t declined) {
-  auto text = fmt::format("Approved: {}, freeing {}.", counted(approved.subscriptions, "subscription"),
-                          to_text(approved.frees));
-  if (waiting.subscriptions > 0) {
-    text += " Waiting for approval: " + counted(waiting.subscriptions, "subscription");
-    // After a decline, omit the size, because it can include data that a declined subscription still pins.
-    const std::string_view another = waiting.frees.known ? "another " : "";
-    if (declined == 0) text += fmt::format(", freeing {}{}", another, to_text(waiting.frees));
-    text += '.';
-  }
-  if (declined > 0) text += fmt::format(" Kept in the plan: {}.", counted(declined, "subscription"));
-  return text;
 }
 
 std::string reconnect_wait_note(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {

@@ -24,9 +24,6 @@
 
 namespace tidemark::plan {
 
-// The decision about a group. A plan file can only approve it; a yes or no at the prompt lasts for one run.
-enum class Answer : std::uint8_t { kNone, kApproved, kDeclined };
-
 // A subscription's cursor on one partition, or on a non-partitioned topic.
 struct PlannedCursor {
   std::string topic;
@@ -66,15 +63,8 @@ struct PlannedCursor {
 struct PlannedRemoval {
   std::string topic;  // without "-partition-N"
   std::string subscription;
-  std::string group;      // the subscription's group, such as "web-*"
-  bool kept = false;      // the user has excluded it from its group's approval; `keep` in the plan file
-  bool approved = false;  // this run removes the subscription if it passes the checks
-  bool declined = false;  // the user chose not to remove it; never set together with `approved`
-  // True if a person has confirmed the removal after a warning that its messages could not be inspected.
-  bool is_confirmed_without_inspection = false;
-  // Why the confirmation showed this approved subscription as skipped. It then stays, even if it passes the checks
-  // later.
-  std::optional<std::string> confirmed_skip_reason;
+  std::string group;  // the subscription's group, such as "web-*"
+  bool kept = false;  // the file excludes it from its group's approval, with `keep`
   // True if the plan warned of delayed messages. tidemark-cleanup skips the subscription if it finds delayed messages
   // that the plan did not warn of.
   bool has_delayed_messages = false;
@@ -128,14 +118,13 @@ struct PlannedGroup {
   // Advice on how the application can avoid leaving such subscriptions behind.
   std::string prevention;
   bool suggests_expiration = false;  // see suggest_expirations()
-  Answer answer = Answer::kNone;
+  bool approved = false;             // in the file; see Approvals for the answers of a run
 
   // parse_plan() leaves `frees` and `warnings` empty, because tidemark-cleanup computes them again from the cluster.
   model::FreedStorage frees;  // what removing only this group frees
   std::set<std::string> warnings;
 
-  // Sets `answer`, and derives each member's `approved` and `declined` from it and from the member's `kept`.
-  void set_answer(Answer given);
+  Removals removals() const;
 };
 
 // A selected subscription that the plan does not remove. Each partition has its own entry.
@@ -158,10 +147,6 @@ struct RemovalTotals {
   std::size_t subscriptions = 0;
   model::FreedStorage frees;
 };
-
-// Returns a one-line summary of a dry run: the size of the approved removals, the size of those that await approval,
-// and the number of declined subscriptions.
-std::string approval_text(const RemovalTotals& approved, const RemovalTotals& waiting, std::size_t declined);
 
 // How the plan's cluster was reached and which files were read, for reuse by tidemark-cleanup. Holds no secret.
 struct PlanSource {

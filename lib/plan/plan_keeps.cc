@@ -41,7 +41,6 @@ void apply_kept_list(const std::vector<KeptEntry>& entries, Plan& plan) {
       plan.unlisted_keeps.push_back({std::string(topic), entry.subscription, is_foreign});
     }
   }
-  for (PlannedGroup& group : plan.groups) group.set_answer(group.answer);
 }
 
 std::vector<PlanKeep> keeps_in(const Plan& plan) {

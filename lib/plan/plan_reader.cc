@@ -224,7 +224,7 @@ PlannedGroup read_group(const YamlValue& node, RemovalsReadAhead& removals, std:
   PlannedGroup group;
   group.name = fields.required("group", parse_utf8_text);
   group.ns = fields.required("namespace", parse_utf8_text);
-  const bool is_approved = fields.required("approved", config::Flag::parse);
+  group.approved = fields.required("approved", config::Flag::parse);
   const auto pattern = fields.optional("pattern", parse_utf8_text).value_or(group.name);
   const bool has_delayed_messages = fields.optional("delayed_messages", config::Flag::parse).value_or(false);
   group.not_listed = static_cast<std::size_t>(fields.optional("idle_not_listed", parse_non_negative_count).value_or(0));
@@ -259,7 +259,6 @@ PlannedGroup read_group(const YamlValue& node, RemovalsReadAhead& removals, std:
     cursors.push_back(std::move(removal.cursors.front()));
     if (removal.kept) group.members[found->second].kept = true;  // keeping one partition keeps all
   }
-  group.set_answer(is_approved ? Answer::kApproved : Answer::kNone);
   if (has_delayed_messages && group.members.size() > 1)
     reject(node, "a subscription with delayed messages needs a block of its own");
   fields.reject_unread_keys({"evidence", "frees_bytes", "warnings", "main_cause"});

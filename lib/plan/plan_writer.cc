@@ -110,7 +110,7 @@ std::string group_summary(const PlannedGroup& group, TimeMs now) {
 
 void write_yaml_group(const PlannedGroup& group, TimeMs now, std::ostream& out) {
   auto text = yaml_line("  - group", group.name) + yaml_line("    namespace", group.ns);
-  text += fmt::format("    approved: {}\n", group.answer == Answer::kApproved);
+  text += fmt::format("    approved: {}\n", group.approved);
   if (const auto& pattern = group.members.front().group; pattern != group.name)
     text += yaml_line("    pattern", pattern);
   if (group.members.front().has_delayed_messages) text += "    delayed_messages: true\n";
@@ -168,7 +168,7 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
   json.begin_object();
   json.member("topic", cursor.topic);
   json.member("subscription", removal.subscription);
-  json.member("approved", removal.approved);
+  json.member("approved", false);  // only a new plan is written as JSON
   json.member("state", model::name_of(cursor.state));
   json.member("no_consumer_since_ms", removal.no_consumer_since_ms);
   json.member("owner", formats::or_null(removal.owner));

@@ -15,7 +15,7 @@ namespace tidemark::cleanup {
 struct ExecutionState {
   bool is_dry_run() const { return options.write == nullptr; }
   // Only a dry run checks the unapproved removals too.
-  bool must_check(const plan::PlannedRemoval& removal) const { return removal.approved || is_dry_run(); }
+  bool must_check(const plan::PlannedRemoval& removal) const { return approvals.is_approved(removal) || is_dry_run(); }
 
   bool is_excluded(const plan::PlannedRemoval& removal) const {
     return !rules->namespaces.contains(model::namespace_of(removal.topic));
@@ -42,6 +42,7 @@ struct ExecutionState {
   void read_namesakes();
 
   const plan::Plan& plan;
+  const plan::Approvals& approvals;
   const ExecuteOptions& options;
   ClusterReader& cluster;
   Namesakes& namesakes;

@@ -77,7 +77,7 @@ void add_warnings(const Recheck& check, Outcome& outcome) {
 class TopicCleanup {
  public:
   TopicCleanup(ExecutionState& run, LiveTopic topic, const plan::Removals& removals)
-      : run_(run), topic_(std::move(topic)), removals_(removals) {
+      : run_(run), topic_(std::move(topic)), removals_(removals), removal_tracker_(run.approvals) {
     for (const auto& [name, partition] : topic_.partitions()) checked_views_[name] = partition.view;
   }
 
@@ -85,7 +85,8 @@ class TopicCleanup {
   bool run() && {
     // Process the approved removals in a pass of their own, so that their safety checks assume that the unapproved
     // subscriptions will remain.
-    const auto unapproved = std::ranges::partition_point(removals_, &plan::PlannedRemoval::approved);
+    const auto unapproved =
+        std::ranges::partition_point(removals_, [&](const auto* one) { return run_.approvals.is_approved(*one); });
     process_all({removals_.begin(), unapproved});
     process_all({unapproved, removals_.end()});
     finish_batch();
@@ -220,7 +221,7 @@ class TopicCleanup {
     if (!decision && asks_and_gets_confirmation(removal, decision.error())) return process(removal);
     if (!decision) return run_.audit_not_removed(removal, skipped_for(decision.error()));
     const Recheck check = latest_check_;
-    Outcome outcome{removal.approved ? Outcome::kRemoved : Outcome::kUnapproved};
+    Outcome outcome{run_.approvals.is_approved(removal) ? Outcome::kRemoved : Outcome::kUnapproved};
     if (!run_.is_dry_run()) outcome = remove_from_partitions(removal);
     if (!run_.is_dry_run() && outcome.kind == Outcome::kRemoved) run_.namesakes.record_removal(removal);
     if (outcome.passed_checks()) add_warnings(check, outcome);
@@ -247,7 +248,8 @@ class TopicCleanup {
       accepted.insert(BlindSpot::kUnloadedTopic);
       if (run_.options.predicts_confirmation) accepted.insert({BlindSpot::kMessages, BlindSpot::kUnseenCaution});
     }
-    if (removal.is_confirmed_without_inspection || late_confirmation_ == true) accepted.insert(BlindSpot::kMessages);
+    if (run_.approvals.confirmed(removal).is_uninspected || late_confirmation_ == true)
+      accepted.insert(BlindSpot::kMessages);
     return decide(latest_check_.guards, accepted);
   }
 
@@ -302,7 +304,7 @@ class TopicCleanup {
     const auto snapshot = topic_.snapshot();
     for (const auto& [name, view] : views_before) predict_freed_bytes(snapshot, *view);
     for (const auto& [removal, outcome] : std::exchange(batch_, {})) {
-      const bool is_deleted = removal->approved && !run_.is_dry_run();
+      const bool is_deleted = run_.approvals.is_approved(*removal) && !run_.is_dry_run();
       if (outcome.passed_checks() && !is_deleted) assumed_removed_.push_back(removal->subscription);
       run_.report(*removal, outcome);
     }
@@ -562,8 +564,8 @@ void process_topic(ExecutionState& run, ClusterReader& cluster, const plan::Remo
 plan::Removals skip_as_confirmed(ExecutionState& run, const plan::Removals& removals) {
   plan::Removals others;
   for (const plan::PlannedRemoval* removal : removals) {
-    if (removal->confirmed_skip_reason) {
-      run.report(*removal, run.audit_not_removed(*removal, {Outcome::kSkipped, *removal->confirmed_skip_reason}));
+    if (const std::optional<std::string> reason = run.approvals.confirmed(*removal).skip_reason) {
+      run.report(*removal, run.audit_not_removed(*removal, {Outcome::kSkipped, *reason}));
     } else {
       others.push_back(removal);
     }
@@ -589,7 +591,7 @@ std::string_view Outcome::event() const {
   return "needs approval";
 }
 
-std::vector<plan::Removals> removals_by_topic(const plan::Removals& removals) {
+std::vector<plan::Removals> removals_by_topic(const plan::Removals& removals, const plan::Approvals& approvals) {
   std::vector<plan::Removals> topics;
   std::map<std::string_view, std::size_t> index;
   for (const auto* removal : removals) {
@@ -597,19 +599,20 @@ std::vector<plan::Removals> removals_by_topic(const plan::Removals& removals) {
     if (is_new) topics.emplace_back();
     topics[found->second].push_back(removal);
   }
-  for (auto& topic : topics) std::ranges::stable_partition(topic, &plan::PlannedRemoval::approved);
+  for (auto& topic : topics)
+    std::ranges::stable_partition(topic, [&](const auto* one) { return approvals.is_approved(*one); });
   return topics;
 }
 
-ExecuteSummary execute(const plan::Plan& plan, const plan::Removals& removals, ClusterReader& cluster,
-                       const ExecuteOptions& options) {
+ExecuteSummary execute(const plan::Plan& plan, const plan::Approvals& approvals, const plan::Removals& removals,
+                       ClusterReader& cluster, const ExecuteOptions& options) {
   Namesakes namesakes(plan);
-  return execute(plan, removals, cluster, options, namesakes);
+  return execute(plan, approvals, removals, cluster, options, namesakes);
 }
 
-ExecuteSummary execute(const plan::Plan& plan, const plan::Removals& removals, ClusterReader& cluster,
-                       const ExecuteOptions& options, Namesakes& namesakes) {
-  ExecutionState run{plan, options, cluster, namesakes};
+ExecuteSummary execute(const plan::Plan& plan, const plan::Approvals& approvals, const plan::Removals& removals,
+                       ClusterReader& cluster, const ExecuteOptions& options, Namesakes& namesakes) {
+  ExecutionState run{plan, approvals, options, cluster, namesakes};
   if (!run.is_dry_run()) cluster.record_question();  // The confirmation has just ended.
   const plan::Removals to_check = skip_as_confirmed(run, removals);
   if (!to_check.empty() && run.wait_for_next_removal()) {
@@ -619,7 +622,7 @@ ExecuteSummary execute(const plan::Plan& plan, const plan::Removals& removals, C
     if (!run.pending.empty()) run.read_namesakes();
   }
   auto& summary = run.summary;
-  for (const auto& of_topic : removals_by_topic(to_check)) {
+  for (const auto& of_topic : removals_by_topic(to_check, approvals)) {
     if (summary.stopped) break;
     if (run.is_excluded(*of_topic.front())) {
       for (const auto* removal : of_topic)

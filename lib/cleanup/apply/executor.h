@@ -15,7 +15,7 @@
 #include "cleanup/apply/rules.h"
 #include "cleanup/apply/storage_meter.h"
 #include "cleanup/guard.h"
-#include "plan/plan.h"
+#include "plan/approvals.h"
 
 namespace tidemark::cleanup {
 
@@ -80,17 +80,17 @@ struct ExecuteSummary {
 };
 
 // Splits the removals by topic, in the order in which the topics first appear. A topic's approved removals come first.
-std::vector<plan::Removals> removals_by_topic(const plan::Removals& removals);
+std::vector<plan::Removals> removals_by_topic(const plan::Removals& removals, const plan::Approvals& approvals);
 
 // Repeats the safety checks for each of `removals`, deletes the subscription if it is approved, and reports the
 // outcome. First reads their namesakes. Before a DELETE, reads each input again that is no longer fresh; see
 // Freshness. The removals between two reads of a topic are a batch. A scalable topic is read before each
 // removal. Call `cluster.connect()` first. Stops early on an interrupt, if the history or the audit log is
 // unusable, or if the cluster keeps failing or denies a removal.
-ExecuteSummary execute(const plan::Plan& plan, const plan::Removals& removals, ClusterReader& cluster,
-                       const ExecuteOptions& options);
+ExecuteSummary execute(const plan::Plan& plan, const plan::Approvals& approvals, const plan::Removals& removals,
+                       ClusterReader& cluster, const ExecuteOptions& options);
 // Like the above, but shares `namesakes` between several dry runs of one plan, so that each is read only once.
-ExecuteSummary execute(const plan::Plan& plan, const plan::Removals& removals, ClusterReader& cluster,
-                       const ExecuteOptions& options, Namesakes& namesakes);
+ExecuteSummary execute(const plan::Plan& plan, const plan::Approvals& approvals, const plan::Removals& removals,
+                       ClusterReader& cluster, const ExecuteOptions& options, Namesakes& namesakes);
 
 }  // namespace tidemark::cleanup

@@ -257,7 +257,7 @@ void check_cautions_were_shown(const CautionWarnings& found, const plan::Planned
 void RemovalTracker::add_expected_removal(const plan::PlannedRemoval& removal) {
   expected_removals_.insert(removal.subscription);
   order_.push_back(removal.subscription);
-  shown_for_any_removal_.insert(removal.cautions.begin(), removal.cautions.end());
+  shown_for_any_removal_.merge(approvals_->covered(removal));
   cached_protections_.clear();
   cached_freed_.clear();
 }
@@ -270,8 +270,8 @@ void RemovalTracker::cancel_removal(std::string_view subscription) {
 }
 
 bool RemovalTracker::was_shown(plan::Caution caution, const plan::PlannedRemoval& removal) const {
-  const plan::Cautions& shown = plan::is_joint_effect(caution) ? shown_for_any_removal_ : removal.cautions;
-  return shown.contains(caution);
+  if (plan::is_joint_effect(caution)) return shown_for_any_removal_.contains(caution);
+  return approvals_->covered(removal).contains(caution);
 }
 
 const std::vector<model::ProtectionSet>& RemovalTracker::protections(

@@ -12,7 +12,7 @@
 #include "cleanup/apply/rules.h"
 #include "cleanup/guard.h"
 #include "model/freed_storage.h"
-#include "plan/plan.h"
+#include "plan/approvals.h"
 
 namespace tidemark::cleanup {
 
@@ -26,10 +26,12 @@ struct Recheck {
   plan::Cautions cautions;         // all that apply now, whether or not the approval covers them
 };
 
-// Tracks which subscriptions of one topic a cleanup removes. The subscription names must outlive the tracker. Not
-// thread-safe.
+// Tracks which subscriptions of one topic a cleanup removes. The approvals and the subscription names must outlive the
+// tracker. Not thread-safe.
 class RemovalTracker {
  public:
+  explicit RemovalTracker(const plan::Approvals& approvals) : approvals_(&approvals) {}
+
   // Adds a subscription that is expected to be removed, after those that were added before.
   void add_expected_removal(const plan::PlannedRemoval& removal);
   // Undoes add_expected_removal() for a subscription that will not be removed.
@@ -63,6 +65,7 @@ class RemovalTracker {
     std::map<std::string_view, model::FreedStorage> by_subscription;
   };
 
+  const plan::Approvals* approvals_;
   std::set<std::string_view> expected_removals_;
   std::vector<std::string_view> order_;  // of add_expected_removal(), including cancelled removals
   plan::Cautions shown_for_any_removal_;

@@ -68,9 +68,16 @@ struct Run {
     };
   }
 
+  plan::Approvals approvals() const {
+    return plan::Approvals()
+        .with(plan.removals(), Answer::kApproved)
+        .with(unapproved, Answer::kNone)
+        .with_confirmation(confirmed);
+  }
+
   ExecuteSummary dry_run() {
     REQUIRE(reader.connect(plan, rules.namespaces).has_value());
-    return execute(plan, plan.removals(), reader, options);
+    return execute(plan, approvals(), plan.removals(), reader, options);
   }
 
   ExecuteSummary apply() {
@@ -103,6 +110,9 @@ struct Run {
   FakeCluster cluster;
   ClusterReader reader{cluster};
   plan::Plan plan;
+  // These two point into `plan`, so set them after the last add_leaks().
+  plan::Removals unapproved;
+  std::map<const plan::PlannedRemoval*, plan::Confirmed> confirmed;
   Rules rules;
   ExecuteOptions options;
   WriteAccess write;
@@ -262,7 +272,7 @@ TEST_CASE("a subscription that has disappeared counts as removed only if the req
 TEST_CASE("a skip that the confirmation showed is counted and logged, although the checks would pass") {
   Run run;
   run.add_leaks({"a"});
-  run.members()[0].confirmed_skip_reason = "1 consumer is connected";
+  run.confirmed[&run.members()[0]].skip_reason = "1 consumer is connected";
   CHECK(run.apply().skipped == 1);
   CHECK(run.audit_events() == Names{"skipped"});
 }
@@ -317,8 +327,8 @@ TEST_CASE("the use of a subscription keeps its name on all topics of the namespa
   const std::string used = GENERATE("invoices", "refunds");
   const bool is_approved = GENERATE(true, false);
   Job job;
-  job.members()[used == "invoices" ? 0 : 2].approved = is_approved;
   job.add_leaks({"other"});
+  if (!is_approved) job.unapproved = {&job.members()[used == "invoices" ? 0 : 2]};
   SECTION("a consumer is connected") { job.topic(used)["close"].consumers = 1; }
   SECTION("a consumer came and went") { job.topic(used)["close"].flow_ms = job.cluster.ago(kHour); }
   SECTION("the position has moved") { job.topic(used)["close"].mark_delete = model::Position{12, 0}; }
@@ -331,7 +341,7 @@ TEST_CASE("the use of a subscription keeps its name on all topics of the namespa
 TEST_CASE("a namesake that is not part of the run is read too") {
   Job job;
   job.topic("refunds")["close"].consumers = 1;
-  CHECK(execute(job.plan, {&job.members().front()}, job.reader, job.options).skipped == 1);
+  CHECK(execute(job.plan, job.approvals(), {&job.members().front()}, job.reader, job.options).skipped == 1);
   CHECK(job.outcomes.at("close").detail == "the same name may be in use on acme/shop/refunds: 1 consumer is connected");
 }
 
@@ -415,7 +425,7 @@ TEST_CASE("a load by the cleanup does not look like an unload, but a later unloa
 TEST_CASE("a scalable topic is read before each removal") {
   Run run;
   run.add_leaks({"a", "b", "c"}, /*partitions=*/0, kScalableOrders);
-  for (plan::PlannedRemoval& member : run.members()) member.is_confirmed_without_inspection = true;
+  for (plan::PlannedRemoval& member : run.members()) run.confirmed[&member].is_uninspected = true;
   // The consumer connects after the read that confirms the first removal.
   run.options.sleep = [&](Duration /*length*/) {
     if (!run.cluster.removed.empty()) run.cluster.topics.at(kScalableOrders)["b"].consumers = 1;
@@ -466,7 +476,7 @@ TEST_CASE("a removal counts only if the subscription is gone afterward") {
 TEST_CASE("only approved subscriptions in the selected namespaces are removed") {
   Run run;
   run.add_leaks({"waiting", "approved"});
-  run.members()[0].approved = false;
+  run.unapproved = {&run.members()[0]};
   SECTION("in all namespaces") {
     CHECK(run.apply().waiting.subscriptions == 1);
     CHECK(run.cluster.removed == Names{"orders approved"});
@@ -533,7 +543,7 @@ TEST_CASE("a dry run reports a new caution, and a removal needs it confirmed") {
   CHECK(unconfirmed.skipped == 1);
   CHECK(unconfirmed.with_unseen_caution == 1);
 
-  run.members()[0].cautions = shown;
+  run.confirmed[&run.members()[0]].cautions = shown;
   CHECK(run.apply().removed == 1);
 }
 

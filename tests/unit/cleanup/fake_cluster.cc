@@ -181,7 +181,6 @@ plan::PlannedRemoval FakeCluster::plan_removal(const std::string& topic, const s
   plan::PlannedRemoval removal;
   removal.topic = topic;
   removal.subscription = subscription;
-  removal.approved = true;
   removal.inactive_since_ms = ago(30 * kDay);
   for (auto& [name, partition] : topics) {
     if (model::without_partition(name) != topic || !partition.has(subscription)) continue;

@@ -151,7 +151,8 @@ struct Scene {
   std::string changed_name;
   plan::Plan plan;
   plan::PlannedRemoval removal;
-  RemovalTracker tracker;
+  plan::Approvals approvals;
+  RemovalTracker tracker{approvals};
   std::vector<detector::SilenceRule> silences;
   config::Overrides overrides;
   RecordedActivity history;
@@ -531,7 +532,7 @@ TEST_CASE("a cancelled removal changes the protections of the others") {
   Result<LiveTopic> live = LiveTopic::read(reader, {&twin, &scene.removal});
   REQUIRE(live.has_value());
   REQUIRE(live->refresh(kOrders).has_value());
-  RemovalTracker tracker;
+  RemovalTracker tracker(scene.approvals);
   const auto is_permitted = [&] {
     return decide(recheck(scene.plan, scene.removal, *live, tracker, {.history = scene.history}).guards).has_value();
   };
