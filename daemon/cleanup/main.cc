@@ -215,7 +215,7 @@ class Cleanup {
     write_access_.deletions_per_second = arguments_.rate;
     write_access_.bookies = bookies_->removal_guards();
     if (!arguments_.yes) {
-      write_access_.confirm = [this](const std::string& topic, const std::string& risk) {
+      write_access_.confirm = [this](const std::string& topic, const plan::Warning& risk) {
         risks_.add(topic, risk);
         rules_.expire();
         return confirm_despite_warning(topic, risk);

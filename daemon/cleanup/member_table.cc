@@ -37,7 +37,7 @@ std::vector<std::string> state_and_backlog_cells(const PlannedRemoval& member, T
   const std::string about = std::ranges::any_of(member.cursors, &PlannedCursor::unloaded) ? "~" : "";
   const auto bytes = sum_over_partitions(member, &PlannedCursor::backlog_bytes);
   const auto entries = sum_over_partitions(member, &PlannedCursor::backlog_entries);
-  return {member.state, bytes ? about + format_bytes(*bytes) : "unknown",
+  return {std::string(model::name_of(member.state)), bytes ? about + format_bytes(*bytes) : "unknown",
           entries ? about + std::to_string(*entries) : "unknown", age_cell(member.backlog_age()),
           age_cell(Duration{now - member.inactive_since_ms})};
 }

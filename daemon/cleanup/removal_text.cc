@@ -213,13 +213,12 @@ std::string abbreviated_name_list(const std::set<std::string_view>& names, std::
                      names.size() > max_names ? fmt::format(" and {} more", names.size() - max_names) : "");
 }
 
-std::vector<std::string> ShownRisks::new_lines(const Outcomes& outcomes,
-                                               const std::vector<std::string>& also_shown) const {
-  std::map<std::string_view, std::set<std::string_view>> topics;  // by risk
+std::vector<std::string> ShownRisks::new_lines(const Outcomes& outcomes, const plan::Risks& also_shown) const {
+  std::map<std::string, std::set<std::string_view>> topics;  // by sentence, in the order of the display
   for (const auto& [removal, outcome] : outcomes) {
-    for (const std::string& risk : outcome.warnings) {
-      const bool is_shown = shown_.contains({removal->topic, risk}) || std::ranges::count(also_shown, risk) > 0;
-      if (!is_shown) topics[risk].insert(model::without_domain(removal->topic));
+    for (const plan::Warning& warning : outcome.warnings) {
+      const bool is_shown = shown_.contains({removal->topic, warning}) || also_shown.contains(warning.risk);
+      if (!is_shown) topics[warning.sentence()].insert(model::without_domain(removal->topic));
     }
   }
   std::vector<std::string> lines;
@@ -233,7 +232,7 @@ std::vector<std::string> ShownRisks::new_lines(const Outcomes& outcomes,
 
 void ShownRisks::add(const Outcomes& outcomes) {
   for (const auto& [removal, outcome] : outcomes) {
-    for (const std::string& risk : outcome.warnings) add(removal->topic, risk);
+    for (const plan::Warning& warning : outcome.warnings) add(removal->topic, warning);
   }
 }
 

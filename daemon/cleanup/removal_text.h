@@ -62,14 +62,14 @@ class ShownRisks {
   explicit ShownRisks(bool names_all_topics) : names_all_topics_(names_all_topics) {}
 
   // Returns "TOPICS: RISK" for each risk in `outcomes` that was not added, and is not among `also_shown`.
-  std::vector<std::string> new_lines(const Outcomes& outcomes, const std::vector<std::string>& also_shown = {}) const;
+  std::vector<std::string> new_lines(const Outcomes& outcomes, const plan::Risks& also_shown = {}) const;
 
   void add(const Outcomes& outcomes);
-  void add(const std::string& topic, const std::string& risk) { shown_.emplace(topic, risk); }
+  void add(const std::string& topic, const plan::Warning& risk) { shown_.emplace(topic, risk); }
 
  private:
   bool names_all_topics_;
-  std::set<std::pair<std::string, std::string>> shown_;  // topic and risk
+  std::set<std::pair<std::string, plan::Warning>> shown_;  // topic and risk
 };
 
 }  // namespace tidemark::daemon

@@ -217,7 +217,9 @@ class Review {
                                                     without.outcomes.empty() ? "" : ", given your other answers"));
     print_labeled_field("Overlap:", group.overlap);
     for (const auto& risk : group.risks) print_labeled_field("Risk:", risk);
-    for (const auto& risk : risks_.new_lines(with.outcomes, group.risks)) print_labeled_field("Risk:", risk);
+    plan::Risks in_plan;  // those that both the plan's sentences and the checks can state
+    if (group.members.front().has_delayed_messages && !group.risks.empty()) in_plan = {plan::Risk::kDelayedMessages};
+    for (const auto& risk : risks_.new_lines(with.outcomes, in_plan)) print_labeled_field("Risk:", risk);
   }
 
   void list_members(const PlannedGroup& group, std::size_t max_rows) {
@@ -381,9 +383,9 @@ class Review {
 
 }  // namespace
 
-bool confirm_despite_warning(const std::string& topic, const std::string& warning) {
+bool confirm_despite_warning(const std::string& topic, const plan::Warning& warning) {
   erase_progress_line();
-  print_labeled_field("Risk:", fmt::format("{}: {}", model::without_domain(topic), warning));
+  print_labeled_field("Risk:", fmt::format("{}: {}", model::without_domain(topic), warning.sentence()));
   return ask("Type 'yes' to remove the approved subscriptions of this topic anyway: ") == "yes";
 }
 

@@ -41,7 +41,7 @@ Result<Confirmation> review_and_confirm(const PlanFile& file, const plan::Approv
 
 // Shows a warning that was not known at the confirmation, and returns true if the user still wants to remove the
 // approved subscriptions of `topic`.
-bool confirm_despite_warning(const std::string& topic, const std::string& warning);
+bool confirm_despite_warning(const std::string& topic, const plan::Warning& warning);
 
 // Shows `risk`, and returns true if the user wants to continue without a daemon.
 bool confirm_without_daemon(const std::string& risk);

@@ -349,12 +349,12 @@ int run(const PlanArguments& command) {
   auto missed = incomplete_plan_notes(*input);
   if (options->has_unchecked_tenants) missed.emplace_back(cleanup::kUncheckedTenantsNote);
   if (sources) std::ranges::move(scope_notes(*sources, plan, *input->evaluation), std::back_inserter(missed));
-  plan.notes.insert(plan.notes.end(), missed.begin(), missed.end());
+  plan.notes.comments.insert(plan.notes.comments.end(), missed.begin(), missed.end());
   for (std::string& note : unknown_owner_notes(selection.owners, *input->evaluation)) missed.push_back(std::move(note));
   const auto listing = make_listing(*input->evaluation, selection);
   const results::Evaluation& listed = listing ? *listing : *input->evaluation;
   const std::string wait_note = selection.has_names() ? "" : plan::reconnect_wait_note(*input->snapshot, listed);
-  if (!wait_note.empty()) plan.notes.push_back(wait_note);
+  if (!wait_note.empty()) plan.notes.comments.push_back(wait_note);
   if (const auto& outage = input->evaluation->outage)
     missed.push_back(fmt::format("{} First, {}.", outage->cause, outage->remedy));
   const std::string notes =

@@ -20,14 +20,12 @@
 #include "base/text/escape.h"
 #include "base/time.h"
 #include "base/units.h"
-#include "detector/naming/silences.h"
 #include "model/finding.h"
 #include "model/name_glob.h"
 #include "model/names.h"
 #include "model/results/evaluation.h"
 #include "model/results/subscription.h"
 #include "model/states.h"
-#include "plan/caution.h"
 #include "plan/group_text.h"
 #include "plan/plan.h"
 #include "plan/plan_formats.h"
@@ -59,7 +57,7 @@ std::vector<std::string> planned_group_notes(const plan::PlannedGroup& group) {
   std::vector<std::string> notes;
   if (first.has_delayed_messages) notes.emplace_back("It has delayed messages.");
   const auto deletes_topic = [](const plan::PlannedRemoval& member) {
-    return member.cautions.contains(plan::Caution::kTopicDeletion);
+    return member.cautions.contains(plan::Risk::kTopicDeletion);
   };
   if (const auto count = std::ranges::count_if(group.members, deletes_topic); count > 0)
     notes.push_back(fmt::format("The broker may then delete {}.",
@@ -69,7 +67,9 @@ std::vector<std::string> planned_group_notes(const plan::PlannedGroup& group) {
     notes.push_back(fmt::format("This name has a consumer on {}.", counted(group.connected, "other topic")));
   std::set<std::string> ended;
   for (const plan::PlannedRemoval& member : group.members) {
-    if (member.expired_silence) ended.insert(detector::expired_silence_sentence(*member.expired_silence));
+    for (const plan::Warning& warning : member.notes.warnings) {
+      if (warning.risk == plan::Risk::kExpiredSilence) ended.insert(warning.sentence());
+    }
   }
   notes.insert(notes.end(), ended.begin(), ended.end());
   if (!group.overlap.empty()) notes.push_back(group.overlap);
@@ -80,7 +80,7 @@ report::TableRow planned_group_row(const plan::PlannedGroup& group, bool shows_o
   std::set<std::string_view> states;
   std::set<std::string_view> topics;
   for (const plan::PlannedRemoval& member : group.members) {
-    states.insert(member.state);
+    states.insert(model::name_of(member.state));
     topics.insert(member.topic);
   }
   report::TableRow row;
@@ -136,9 +136,9 @@ std::string plan_overview(const plan::Plan& plan, const PlanLayout& layout) {
     text += "\n";
   }
   text += skipped_subscription_lines(plan, layout.lists_all ? SIZE_MAX : kMaxSkipped);
-  if (plan.below_min_bytes > 0) {
+  if (plan.notes.below_min_bytes > 0) {
     text += fmt::format("Not listed: {} in groups that free less than --min-bytes.\n",
-                        counted(plan.below_min_bytes, "subscription"));
+                        counted(plan.notes.below_min_bytes, "subscription"));
   }
   return text;
 }

@@ -42,8 +42,8 @@ Answer Approvals::given(const PlannedRemoval& member) const { return value_or_de
 
 Confirmed Approvals::confirmed(const PlannedRemoval& member) const { return value_or_default(confirmed_, &member); }
 
-Cautions Approvals::covered(const PlannedRemoval& member) const {
-  Cautions cautions = member.cautions;
+Risks Approvals::covered(const PlannedRemoval& member) const {
+  Risks cautions = member.cautions;
   // The confirmation is the last word on the joint effects, because they depend on the other answers.
   if (confirmed_.contains(&member)) std::erase_if(cautions, is_joint_effect);
   cautions.merge(confirmed(member).cautions);

@@ -15,7 +15,7 @@ enum class Answer : std::uint8_t { kNone, kApproved, kDeclined };
 
 // What the final confirmation has shown about an approved member.
 struct Confirmed {
-  Cautions cautions = {};
+  Risks cautions = {};
   bool is_uninspected = false;  // it warned that the messages could not be inspected
   // Why it showed the member as skipped. The member then stays, even if it passes the checks later.
   std::optional<std::string> skip_reason = {};
@@ -47,7 +47,7 @@ class Approvals {
   // Returns an empty value if no confirmation has shown the member.
   Confirmed confirmed(const PlannedRemoval& member) const;
   // Returns the cautions that the plan or the confirmation has shown for the member.
-  Cautions covered(const PlannedRemoval& member) const;
+  Risks covered(const PlannedRemoval& member) const;
 
  private:
   Answer given(const PlannedRemoval& member) const;

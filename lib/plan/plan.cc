@@ -30,18 +30,25 @@
 namespace tidemark::plan {
 namespace {
 
+// Shows the warning in the plan, so that an approval covers its cautions.
+void add_warning(PlannedRemoval& removal, const Warning& warning) {
+  removal.cautions.merge(warning.cautions());
+  removal.notes.warnings.insert(warning);
+}
+
 // A subscription that the plan lists or skips.
 struct Candidate {
   PlannedRemoval removal;
   std::string skip_reason;  // empty if the subscription is planned
   model::ProtectionSet protections;
+  model::SharedOptional<model::Silence> expired_silence;  // the last keep or silence, if it has ended
   bool has_acknowledged = false;
   bool lacks_shadow_lookup = false;  // its topic is unloaded, and has not been checked for shadow topics
 
   void skip(std::string_view reason) {
     if (skip_reason.empty()) skip_reason = reason;
   }
-  void add_risk(std::string_view risk) { removal.risks.emplace(risk); }
+  void add_risk(Risk risk) { add_warning(removal, {risk}); }
 };
 
 // The result and the brokers' data of one partition or non-partitioned topic.
@@ -163,7 +170,7 @@ class Planner {
       }
     }
     for (const auto& [topic, of_topic] : topics) fill_removal_effects(*evaluation_.find_view(topic), of_topic);
-    std::ranges::for_each(plan.groups, collect_risks);
+    std::ranges::for_each(plan.groups, describe_risks);
   }
 
  private:
@@ -187,7 +194,7 @@ class Planner {
     // Drop the small groups first, because plan_lookups() does not check their topics.
     const std::size_t allowed_count = allowed.size();
     if (options_.min_bytes > 0) allowed = without_small_groups(std::move(allowed), evaluation_, options_.min_bytes);
-    plan.below_min_bytes = allowed_count - allowed.size();
+    plan.notes.below_min_bytes = allowed_count - allowed.size();
     std::erase_if(allowed, [&](const PlannedRemoval& removal) {
       if (!topics_without_lookup.contains(removal.topic)) return false;
       skip(removal, "the topic is unloaded, and was not checked for being the source of a shadow topic");
@@ -211,9 +218,9 @@ class Planner {
     if (subscription.last_consumer) {
       auto consumer = *subscription.last_consumer;
       consumer.seen_ms += snapshot_.clock_offset.count();
-      removal.last_consumer = std::make_shared<model::ConsumerIdentity>(std::move(consumer));
+      removal.notes.last_consumer = std::make_shared<model::ConsumerIdentity>(std::move(consumer));
     }
-    removal.state = model::name_of(shown_state(subscription));
+    removal.state = shown_state(subscription);
     removal.group = subscription.group;
     for (const auto& [partition, view] : partitions) {
       const auto* verdict = partition->find(subscription.cursor);
@@ -282,7 +289,7 @@ class Planner {
     const auto name = model::escape_as_glob(removal.subscription);
     if (options_.selection.singles_out(removal.subscription) && !options_.skips_in_use) {
       removal.may_be_in_use = true;
-      removal.warnings.insert(in_use_warning(removal.subscription));
+      add_warning(removal, {Risk::kMayBeInUse, removal.subscription});
     } else {
       candidate.skip(fmt::format(
           "{}, so its application may be running and would lose its unread messages; to accept that risk, select it "
@@ -292,13 +299,14 @@ class Planner {
   }
 
   static void add_risks(const results::Subscription& subscription, Candidate& candidate) {
-    const auto& removal = candidate.removal;
+    auto& removal = candidate.removal;
     if (!is_plan_candidate(subscription))
-      candidate.add_risk(may_be_scaled_to_zero(subscription) ? kNoBacklogRisk : kSelectedOnlyByNameRisk);
-    if (subscription.longest_pause_ms) candidate.add_risk(kPeriodicJobRisk);
-    if (!candidate.has_acknowledged) candidate.add_risk(kNeverAcknowledgedRisk);
-    if (removal.has_delayed_messages) candidate.add_risk(kDelayedMessagesRisk);
-    if (removal.expired_silence) candidate.add_risk(detector::expired_silence_sentence(*removal.expired_silence));
+      candidate.add_risk(may_be_scaled_to_zero(subscription) ? Risk::kNoBacklog : Risk::kSelectedOnlyByName);
+    if (subscription.longest_pause_ms) candidate.add_risk(Risk::kPeriodicJob);
+    if (!candidate.has_acknowledged) candidate.add_risk(Risk::kNeverAcknowledged);
+    if (removal.has_delayed_messages) candidate.add_risk(Risk::kDelayedMessages);
+    if (const auto& ended = candidate.expired_silence)
+      add_warning(removal, {Risk::kExpiredSilence, ended->reason, *ended->until_ms});
   }
 
   void add_cursor(const model::CursorVerdict& verdict, const model::TopicView& topic, Candidate& candidate) const {
@@ -309,20 +317,20 @@ class Planner {
         std::max(removal.no_consumer_since_ms, verdict.no_consumer_since_ms.value_or(snapshot_.at_ms));
     auto& planned = removal.cursors.emplace_back();
     planned.topic = verdict.topic;
-    planned.state = verdict.state;
+    planned.notes.state = verdict.state;
     planned.mark_delete = verdict.mark_delete.value_or(model::Position{});
-    planned.pinned_bytes = verdict.pinned_bytes;
+    planned.notes.pinned_bytes = verdict.pinned_bytes;
     if (verdict.backlog_age_ms) planned.backlog_age_seconds = *verdict.backlog_age_ms / 1000;
     planned.moved_by_ttl = verdict.drain == model::Drain::kTtl;
-    planned.summary = is_finding(last_known_state(verdict)) ? detector::make_state_finding(verdict).summary
-                                                            : "No consumer is connected.";
+    planned.notes.summary = is_finding(last_known_state(verdict)) ? detector::make_state_finding(verdict).summary
+                                                                  : "No consumer is connected.";
     // Include a reason to keep the subscription that the daemon saw earlier, even if the current responses do not show
     // it.
     if (descriptor_of(verdict.protection).mutes_finding) candidate.protections.insert(verdict.protection);
     if (verdict.consumers > 0) candidate.skip("a consumer is connected");
     if (verdict.silence) candidate.skip("silenced: " + verdict.silence->reason);
     candidate.skip(unreadable_keep_skip_reason(model::find_keeps(snapshot_, verdict.topic, verdict.cursor)));
-    if (verdict.expired_silence) removal.expired_silence = verdict.expired_silence;
+    if (verdict.expired_silence) candidate.expired_silence = verdict.expired_silence;
 
     const model::CursorView* cursor = model::find_cursor(topic, verdict.cursor);
     const bool is_unknown = cursor == nullptr || verdict.state == model::State::kUnknown;
@@ -335,11 +343,8 @@ class Planner {
     if (is_unknown) return candidate.skip("no recent broker response confirms that the subscription is still inactive");
     skip_if_unverifiable(verdict, topic, *cursor, candidate);
     planned.segments = cursor->segments;
-    if (topic.scalable) candidate.add_risk(kScalableTopicRisk);
-    if (retention::is_geo_replicated(snapshot_, topic)) {
-      candidate.add_risk(kGeoReplicatedRisk);
-      removal.cautions.insert(Caution::kGeoReplicated);
-    }
+    if (topic.scalable) candidate.add_risk(Risk::kScalableTopic);
+    if (retention::is_geo_replicated(snapshot_, topic)) candidate.add_risk(Risk::kGeoReplicated);
     planned.backlog_bytes = verdict.pinned_bytes;
     planned.backlog_entries = verdict.backlog_entries;
     if (unloaded) {
@@ -354,12 +359,12 @@ class Planner {
     const OptionalTime read_ms = later_of(cursor->position_at_ms, topic.epoch_started_ms);
     planned.position_ms = read_ms + snapshot_.clock_offset;
     const bool is_estimate = verdict.relies_on_estimate && is_abandoned_or_unused(verdict.state);
-    if (is_estimate || may_have_moved_without_consumer(verdict)) candidate.add_risk(kUnconfirmedAgeRisk);
+    if (is_estimate || may_have_moved_without_consumer(verdict)) candidate.add_risk(Risk::kUnconfirmedAge);
     candidate.has_acknowledged = candidate.has_acknowledged || !may_never_have_acknowledged(snapshot_, topic, *cursor);
     const MessageSample sample = value_or_default(options_.message_samples, planned.topic);
     if (verdict.has_delayed_messages || sample.newest_delayed > planned.mark_delete)
       removal.has_delayed_messages = true;
-    if (!sample.obstacle.empty()) removal.warnings.insert(uninspected_messages_warning(sample.obstacle));
+    if (!sample.obstacle.empty()) add_warning(removal, {Risk::kUninspected, std::string(sample.obstacle)});
   }
 
   void skip_if_unverifiable(const model::CursorVerdict& verdict, const model::TopicView& topic,
@@ -401,9 +406,8 @@ class Planner {
       if (auto reason = protection_skip_reason(candidate.protections, options_.include); !reason.empty())
         candidate.skip_reason = std::move(reason);
       for (const model::Protection protection : candidate.protections) {
-        candidate.add_risk(waived_protection_risk(protection));
-        if (const std::optional<Caution> caution = caution_for_waiving(protection))
-          candidate.removal.cautions.insert(*caution);
+        if (const std::optional<Warning> waived = warning_for_waiving(protection))
+          add_warning(candidate.removal, *waived);
       }
     }
   }
@@ -412,10 +416,8 @@ class Planner {
     const auto emptied =
         predict_topic_deletion(snapshot_, topic, collect_subscription_names<std::set<std::string_view>>(removals));
     if (emptied) {
-      removals.back().cursor->last_subscription = emptied->last_subscription;
-      removals.back().cursor->topic_deleted = emptied->deleted;
-      removals.back().removal->warnings.insert(emptied->warning);
-      removals.back().removal->cautions.merge(emptied->cautions());
+      removals.back().cursor->notes.topic = emptied->topic;
+      add_warning(*removals.back().removal, *emptied);
     }
     const auto freed = detector::freed_in_order(snapshot_, &topic,
                                                 collect_subscription_names<std::vector<std::string_view>>(removals));
@@ -427,11 +429,8 @@ class Planner {
       planned->frees = freed[i];
       planned->unloaded = topic.loaded == model::Loaded::kNo;
       planned->topic_created_ms = topic.metadata_created_ms;
-      if (freed[i].offloaded_bytes > 0) {
-        removal->warnings.emplace(kTieredStorageRisk);
-        removal->cautions.insert(Caution::kTieredStorage);
-      }
-      removal->retention = retention_text(retention);
+      if (freed[i].offloaded_bytes > 0) add_warning(*removal, {Risk::kTieredStorage});
+      removal->notes.retention = retention_text(retention);
       if (retention.value != model::Retention{}) removal->retention_policy = retention.value;
     }
   }
@@ -529,14 +528,15 @@ Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evalu
   if (!snapshot.has_all_bookies) plan.listed_bookies = snapshot.listed_bookies;
   const detector::ClusterSize cluster = detector::cluster_size(snapshot, evaluation);
   plan.include = options.include;
-  plan.is_standalone = snapshot.is_standalone;
+  plan.notes.is_standalone = snapshot.is_standalone;
   Planner(snapshot, evaluation, options).fill(plan);
-  plan.outcome = detector::predict_removal({snapshot.bookies, cluster}, plan.frees());
-  plan.reached_bookie_admin_api = plan.outcome.compaction.has_admin_api;
-  if (!snapshot.selection_note.empty()) plan.notes.push_back(snapshot.selection_note);
+  plan.notes.outcome = detector::predict_removal({snapshot.bookies, cluster}, plan.frees());
+  plan.reached_bookie_admin_api = plan.notes.outcome.compaction.has_admin_api;
+  if (!snapshot.selection_note.empty()) plan.notes.comments.push_back(snapshot.selection_note);
   for (const auto& finding : evaluation.findings) {
     if (finding.rule == model::RuleId::kStaleTopicMetadata)
-      plan.notes.push_back("Stale topic metadata, not fixed by this plan: " + finding.subject + ": " + finding.summary);
+      plan.notes.comments.push_back("Stale topic metadata, not fixed by this plan: " + finding.subject + ": " +
+                                    finding.summary);
   }
   return plan;
 }

@@ -12,14 +12,12 @@
 
 #include "base/time.h"
 #include "config/settings.h"
-#include "detector/compaction/removal_outcome.h"
 #include "detector/naming/origin.h"
-#include "model/consumer_identity.h"
 #include "model/freed_storage.h"
 #include "model/results/evaluation.h"
 #include "model/selection.h"
 #include "model/snapshot.h"
-#include "plan/caution.h"
+#include "plan/plan_notes.h"
 #include "plan/safeguards.h"
 
 namespace tidemark::plan {
@@ -44,14 +42,7 @@ struct PlannedCursor {
   // The backlog that the removal discards. It is an estimate on an unloaded topic, whose last ledger has no known size.
   std::optional<std::int64_t> backlog_bytes;
   std::optional<std::int64_t> backlog_entries;
-
-  // The remaining members are only displayed, and parse_plan() does not restore them.
-  model::State state = model::State::kAbandoned;
-  std::string summary;  // summary of the finding, not escaped
-  std::optional<std::int64_t> pinned_bytes;
-  bool last_subscription = false;  // this removal leaves the topic without subscriptions
-  // Whether the removal lets the broker delete the topic once the topic is inactive. Empty if unknown.
-  std::optional<bool> topic_deleted = false;
+  CursorNotes notes;
 
   // Returns "ledger:entry", or nullopt on a scalable topic.
   std::optional<std::string> position_text() const {
@@ -70,23 +61,17 @@ struct PlannedRemoval {
   bool has_delayed_messages = false;
   // True if the subscription's application may still be running. --approve then selects it only by its exact name.
   bool may_be_in_use = false;
-  std::string state;             // the name of a model::State
+  model::State state = model::State::kUnknown;
   TimeMs inactive_since_ms = 0;  // the latest possible time of the last activity
   // No consumer has been connected since this time.
   TimeMs no_consumer_since_ms = 0;
   std::vector<PlannedCursor> cursors;  // never empty
   // The inactivity threshold that detect.overrides set for this subscription when the plan was written, if any.
   std::optional<Duration> abandoned_after;
-  Cautions cautions;                                 // those that the plan or the confirmation has shown
+  Risks cautions;                                    // those that the plan shows
   std::optional<model::Retention> retention_policy;  // as the plan showed it; empty if unknown or if it keeps nothing
   std::string owner;                                 // empty if unknown
-
-  // The remaining members are only displayed, and parse_plan() does not restore them.
-  std::shared_ptr<const model::ConsumerIdentity> last_consumer;  // null if unknown
-  std::string retention;        // describes the retention policy; empty if the topic inherits "no retention"
-  std::set<std::string> risks;  // why the subscription may still be needed, in sentences
-  model::SharedOptional<model::Silence> expired_silence;  // the last keep or silence, if it has ended
-  std::set<std::string> warnings;                         // the effects on the topic if the whole plan is applied
+  MemberNotes notes;
 
   model::FreedStorage frees() const;
   // True if the plan shows unread data on any partition.
@@ -113,16 +98,13 @@ struct PlannedGroup {
   std::set<std::string> connected_lookalikes;
   std::string owner;
   std::string last_consumer;
-  std::string overlap;  // a sentence that names the other groups that pin the same ledgers
-  std::vector<std::string> risks;
+  std::string overlap;             // a sentence that names the other groups that pin the same ledgers
+  std::vector<std::string> risks;  // sentences, which are only displayed
   // Advice on how the application can avoid leaving such subscriptions behind.
   std::string prevention;
   bool suggests_expiration = false;  // see suggest_expirations()
   bool approved = false;             // in the file; see Approvals for the answers of a run
-
-  // parse_plan() leaves `frees` and `warnings` empty, because tidemark-cleanup computes them again from the cluster.
-  model::FreedStorage frees;  // what removing only this group frees
-  std::set<std::string> warnings;
+  model::FreedStorage frees;  // what removing only this group frees; like the notes, it is empty after parse_plan()
 
   Removals removals() const;
 };
@@ -168,17 +150,12 @@ struct Plan {
   // How many bookies the brokers list. 0 if that is unknown, or if `source` leads to all of them.
   std::int64_t listed_bookies = 0;
   bool reached_bookie_admin_api = false;
-  // Of removing all groups. parse_plan() leaves it empty, because tidemark-cleanup reads the bookies again.
-  detector::RemovalOutcome outcome;
-  // These two are only displayed, and parse_plan() does not restore them.
-  bool is_standalone = false;
-  std::size_t below_min_bytes = 0;         // the subscriptions in the groups that PlanOptions::min_bytes leaves out
   model::ProtectionSet include;            // the protections that the user has waived
   std::vector<PlannedGroup> groups;        // largest first
   std::vector<PlannedRemoval> unselected;  // the members that narrow_plan() has taken out of `groups`
   std::vector<SkippedSubscription> skipped;
   std::vector<PlanKeep> unlisted_keeps;  // the entries of an older plan's `kept` that mark no member
-  std::vector<std::string> notes;        // lines of text on problems that the plan does not fix, not escaped
+  PlanNotes notes;
 
   // Returns the members of all groups, in order.
   Removals removals() const;

@@ -19,9 +19,8 @@ namespace tidemark::plan {
 
 EvidenceStrength evidence_strength_of(const PlannedRemoval& removal) {
   if (removal.may_be_in_use) return EvidenceStrength::kMayBeInUse;
-  const model::State state = model::parse_state_name(removal.state).value_or(model::State::kUnknown);
-  if (is_abandoned_or_unused(state)) return EvidenceStrength::kInactive;
-  return state == model::State::kSuspect ? EvidenceStrength::kSuspect : EvidenceStrength::kSelectedByName;
+  if (is_abandoned_or_unused(removal.state)) return EvidenceStrength::kInactive;
+  return removal.state == model::State::kSuspect ? EvidenceStrength::kSuspect : EvidenceStrength::kSelectedByName;
 }
 
 namespace {
@@ -128,9 +127,9 @@ PlannedGroup make_planned_group(const results::Group& found, std::vector<Planned
   group.prevention = detector::prevention_advice_for(found.worst);
   TimeMs seen_ms = 0;
   for (const auto& member : members) {
-    if (!member.last_consumer || member.last_consumer->seen_ms < seen_ms) continue;
-    seen_ms = member.last_consumer->seen_ms;
-    group.last_consumer = to_string(*member.last_consumer) + ", seen " + format_iso8601(seen_ms);
+    if (!member.notes.last_consumer || member.notes.last_consumer->seen_ms < seen_ms) continue;
+    seen_ms = member.notes.last_consumer->seen_ms;
+    group.last_consumer = to_string(*member.notes.last_consumer) + ", seen " + format_iso8601(seen_ms);
   }
   group.owner = describe_owners(members);
   group.members = std::move(members);
@@ -204,12 +203,14 @@ bool may_have_lookalikes(const PlannedGroup& group) {
   });
 }
 
-void collect_risks(PlannedGroup& group) {
-  std::map<std::string, std::size_t> risks;
+void describe_risks(PlannedGroup& group) {
+  std::map<Warning, std::size_t> counts;
   for (const auto& member : group.members) {
-    for (const auto& risk : member.risks) ++risks[risk];
-    for (const auto& warning : member.warnings)
-      group.warnings.insert(fmt::format("{}: {}", model::without_domain(member.topic), warning));
+    for (const Warning& warning : member.notes.warnings) ++counts[warning];
+  }
+  std::map<std::string, std::size_t> risks;  // in the order of the display
+  for (const auto& [warning, count] : counts) {
+    if (!is_shown_with_topic(warning.risk)) risks[warning.sentence()] += count;
   }
   for (const auto& [risk, count] : risks) {
     const auto total = group.members.size();
@@ -236,7 +237,7 @@ std::string describe_group_members(std::span<const PlannedRemoval> members) {
   std::map<std::string_view, std::size_t> by_state;
   std::set<std::string_view> topics;
   for (const auto& member : members) {
-    ++by_state[member.state];
+    ++by_state[model::name_of(member.state)];
     topics.insert(model::without_domain(member.topic));
   }
   std::vector<std::string> counts;

@@ -21,7 +21,7 @@ std::deque<PlannedRemoval> without_small_groups(std::deque<PlannedRemoval> remov
                                                 const results::Evaluation& evaluation, std::int64_t min_bytes);
 
 // Groups `removals`, largest first. Members with weaker evidence than their namesakes form a separate group, and a
-// subscription with delayed messages gets its own. Call collect_risks() to add the members' risks and warnings.
+// subscription with delayed messages gets its own. Call describe_risks() to add the members' risks.
 std::vector<PlannedGroup> group_removals(std::deque<PlannedRemoval> removals, const results::Evaluation& evaluation,
                                          const PlanOptions& options);
 
@@ -33,8 +33,8 @@ std::vector<PlannedGroup> split_by_evidence(PlannedGroup group);
 // can then be among the members.
 bool may_have_lookalikes(const PlannedGroup& group);
 
-// Copies the risks and warnings of the group's subscriptions to the group, without duplicates.
-void collect_risks(PlannedGroup& group);
+// Adds one sentence to `group.risks` for each risk of its members.
+void describe_risks(PlannedGroup& group);
 
 // Lists the members' owners, as in "team-data, team-web and unknown". Returns an empty string if none is known.
 std::string describe_owners(std::span<const PlannedRemoval> members);

@@ -153,10 +153,10 @@ PlannedCursor read_cursor(YamlMapReader& fields) {
   return cursor;
 }
 
-Cautions read_cautions(std::span<const YamlValue> list) {
-  Cautions cautions;
+Risks read_cautions(std::span<const YamlValue> list) {
+  Risks cautions;
   for (const YamlValue& entry : list) {
-    const std::optional<Caution> caution = parse_caution(entry.text);
+    const std::optional<Risk> caution = parse_caution(entry.text);
     if (!caution) reject(entry, "unknown caution '" + entry.text + "'");
     cautions.insert(*caution);
   }
@@ -179,7 +179,7 @@ PlannedRemoval read_removal(const YamlValue& node) {
   removal.subscription = fields.required("subscription", parse_utf8_text);
   removal.group = fields.optional("group", parse_utf8_text).value_or(removal.subscription);
   removal.owner = fields.optional("owner", parse_utf8_text).value_or("");
-  removal.state = fields.required("state", parse_utf8_text);
+  removal.state = model::parse_state_name(fields.required("state", parse_utf8_text)).value_or(model::State::kUnknown);
   removal.may_be_in_use = fields.optional("may_be_in_use", config::Flag::parse).value_or(false);
   removal.abandoned_after = fields.optional("abandoned_after", parse_duration);
   removal.inactive_since_ms = fields.required("inactive_since", parse_plan_timestamp);

@@ -53,7 +53,7 @@ std::string cursor_as_yaml(const PlannedRemoval& removal, const PlannedCursor& c
   std::vector<std::string> fields{"subscription: " + yaml_string(removal.subscription),
                                   "topic: " + yaml_string(cursor.topic),
                                   fmt::format("keep: {}", removal.kept),
-                                  "state: " + yaml_string(removal.state),
+                                  "state: " + yaml_string(model::name_of(removal.state)),
                                   "no_consumer_since: " + yaml_string(format_iso8601(removal.no_consumer_since_ms)),
                                   "inactive_since: " + yaml_string(format_iso8601(removal.inactive_since_ms)),
                                   "backlog_age_seconds: " + yaml_number(cursor.backlog_age_seconds),
@@ -66,7 +66,7 @@ std::string cursor_as_yaml(const PlannedRemoval& removal, const PlannedCursor& c
     fields.push_back("abandoned_after: " + yaml_string(config::print_value(*removal.abandoned_after)));
   if (removal.may_be_in_use) fields.emplace_back("may_be_in_use: true");
   std::vector<std::string_view> cautions;
-  for (const Caution caution : removal.cautions) cautions.push_back(name_of(caution));
+  for (const Risk caution : removal.cautions) cautions.push_back(name_of(caution));
   if (!cautions.empty()) fields.push_back(fmt::format("cautions: [{}]", fmt::join(cautions, ", ")));
   if (const std::optional<model::Retention>& policy = removal.retention_policy)
     fields.push_back(fmt::format("retention: {{minutes: {}, megabytes: {}}}", policy->minutes, policy->megabytes));
@@ -103,9 +103,20 @@ std::string group_summary(const PlannedGroup& group, TimeMs now) {
                           backlog_ages.empty() ? "" : "The backlog age is " + backlog_ages + ". ",
                           describe_inactivity(group.members, now), to_text(group.frees));
   std::set<std::string_view> policies;
-  for (const auto& member : group.members) policies.insert(member.retention);
+  for (const auto& member : group.members) policies.insert(member.notes.retention);
   policies.erase("");
   return policies.empty() ? text : fmt::format("{} Retention: {}.", text, fmt::join(policies, "; "));
+}
+
+std::set<std::string> warning_lines(const PlannedGroup& group) {
+  std::set<std::string> lines;
+  for (const PlannedRemoval& member : group.members) {
+    for (const Warning& one : member.notes.warnings) {
+      if (is_shown_with_topic(one.risk))
+        lines.insert(fmt::format("{}: {}", model::without_domain(member.topic), one.sentence()));
+    }
+  }
+  return lines;
 }
 
 void write_yaml_group(const PlannedGroup& group, TimeMs now, std::ostream& out) {
@@ -121,7 +132,7 @@ void write_yaml_group(const PlannedGroup& group, TimeMs now, std::ostream& out) 
   if (group.not_listed > 0) text += fmt::format("    idle_not_listed: {}\n", group.not_listed);
   text += yaml_line("    overlap", group.overlap) + yaml_line("    owner", group.owner) +
           yaml_line("    last_consumer", group.last_consumer) + yaml_list("risks", group.risks) +
-          yaml_list("warnings", group.warnings) + yaml_line("    prevention", group.prevention);
+          yaml_list("warnings", warning_lines(group)) + yaml_line("    prevention", group.prevention);
   if (group.suggests_expiration) text += "    suggest_expiration: true\n";
   out << text << "    cursors:\n";
   for (const auto& member : group.members) {
@@ -160,7 +171,7 @@ void write_json_group(formats::JsonWriter& json, const PlannedGroup& group, Time
   json.member("overlap", formats::or_null(group.overlap));
   json.member("owner", formats::or_null(group.owner));
   json.values("risks", group.risks);
-  json.values("warnings", group.warnings);
+  json.values("warnings", warning_lines(group));
   json.member("prevention", group.prevention);
 }
 
@@ -169,21 +180,25 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
   json.member("topic", cursor.topic);
   json.member("subscription", removal.subscription);
   json.member("approved", false);  // only a new plan is written as JSON
-  json.member("state", model::name_of(cursor.state));
+  json.member("state", model::name_of(cursor.notes.state));
   json.member("no_consumer_since_ms", removal.no_consumer_since_ms);
   json.member("owner", formats::or_null(removal.owner));
-  model::write_last_consumer(json, removal.last_consumer);
+  model::write_last_consumer(json, removal.notes.last_consumer);
   json.member("group", removal.group);
   json.member("mark_delete", cursor.position_text());
-  json.member("pinned_bytes", cursor.pinned_bytes);
+  json.member("pinned_bytes", cursor.notes.pinned_bytes);
   json.member("backlog_age_seconds", cursor.backlog_age_seconds);
   write_members(json, cursor.frees);
-  json.member("retention", formats::or_null(removal.retention));
-  json.member("last_subscription", cursor.last_subscription);
-  json.member("topic_deleted", cursor.topic_deleted);
-  json.member("reason", cursor.summary);
-  json.values("risks", removal.risks);
-  json.values("warnings", removal.warnings);
+  json.member("retention", formats::or_null(removal.notes.retention));
+  json.member("last_subscription", cursor.notes.topic.last_subscription);
+  json.member("topic_deleted", cursor.notes.topic.deleted);
+  json.member("reason", cursor.notes.summary);
+  std::set<std::string> risks;
+  std::set<std::string> warnings;
+  for (const Warning& one : removal.notes.warnings)
+    (is_shown_with_topic(one.risk) ? warnings : risks).insert(one.sentence());
+  json.values("risks", risks);
+  json.values("warnings", warnings);
   json.end_object();
 }
 
@@ -192,7 +207,8 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
 std::vector<std::string> plan_summary(const Plan& plan) {
   if (plan.groups.empty()) return {"The plan lists no subscription to remove."};
   std::vector lines{fmt::format("The plan lists {} in {}. {}", counted(plan.removals().size(), "subscription"),
-                                counted(plan.groups.size(), "group"), outcome_sentence("Approving all", plan.outcome))};
+                                counted(plan.groups.size(), "group"),
+                                outcome_sentence("Approving all", plan.notes.outcome))};
   if (plan.frees() == model::FreedStorage{} && std::ranges::any_of(plan.removals(), &PlannedRemoval::shows_backlog))
     lines.emplace_back("A retention policy or another subscription may keep the messages.");
   if (const auto delayed = std::ranges::count_if(plan.removals(), &PlannedRemoval::has_delayed_messages); delayed > 0) {
@@ -201,12 +217,12 @@ std::vector<std::string> plan_summary(const Plan& plan) {
   }
   if (const auto kept = std::ranges::count_if(plan.removals(), &PlannedRemoval::kept); kept > 0)
     lines.push_back(fmt::format("These numbers include {} with `keep: true`.", counted(kept, "subscription")));
-  if (plan.outcome.obstacle == detector::Obstacle::kUsageUnknown) {
-    if (!plan.is_standalone)
+  if (plan.notes.outcome.obstacle == detector::Obstacle::kUsageUnknown) {
+    if (!plan.notes.is_standalone)
       lines.emplace_back("The effect on the disks is unknown, because no bookie reported its disk usage.");
     return lines;
   }
-  for (const auto& refusal : plan.outcome.compaction.refusals) lines.push_back("Cannot compact " + refusal);
+  for (const auto& refusal : plan.notes.outcome.compaction.refusals) lines.push_back("Cannot compact " + refusal);
   return lines;
 }
 
@@ -214,7 +230,7 @@ void write_plan_yaml(const Plan& plan, std::ostream& out) {
   const std::set<std::string_view> included = waived_protection_names(plan.include);
   for (const auto& line : plan_summary(plan)) out << "# " + formats::escape_unprintable(line) + "\n";
   if (!plan.groups.empty()) out << fmt::format("# {}\n", kGeneralCaution);
-  if (std::ranges::count(plan.removals(), model::name_of(model::State::kSuspect), &PlannedRemoval::state) > 0)
+  if (std::ranges::count(plan.removals(), model::State::kSuspect, &PlannedRemoval::state) > 0)
     out << "# A suspect has an old backlog and no known activity, but its inactivity is not proven.\n";
   out << fmt::format(
       R"(# Only approved groups are removed, and a removal cannot be undone. To approve a group, answer at the
@@ -240,7 +256,7 @@ remove:{}
     if (entry.group != entry.subscription) out << yaml_line("    group", entry.group);
   }
   out << "\n";
-  for (const auto& line : plan.notes) out << "# " + formats::escape_unprintable(line) + "\n";
+  for (const auto& line : plan.notes.comments) out << "# " + formats::escape_unprintable(line) + "\n";
   out << "end_of_plan: true\n";
 }
 

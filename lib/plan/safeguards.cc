@@ -77,16 +77,8 @@ bool are_names_safe_in_url(std::string_view topic, std::string_view subscription
   return name && supported && path.find("/./") == std::string::npos && path.find("/../") == std::string::npos;
 }
 
-Cautions TopicDeletionPrediction::cautions() const {
-  Cautions stated;
-  if (last_subscription) stated.insert(Caution::kLastSubscription);
-  if (deleted != false) stated.insert(Caution::kTopicDeletion);
-  return stated;
-}
-
-std::optional<TopicDeletionPrediction> predict_topic_deletion(const model::Snapshot& snapshot,
-                                                              const model::TopicView& topic,
-                                                              const std::set<std::string_view>& removed) {
+std::optional<Warning> predict_topic_deletion(const model::Snapshot& snapshot, const model::TopicView& topic,
+                                              const std::set<std::string_view>& removed) {
   if (topic.scalable) return std::nullopt;  // brokers do not delete an inactive scalable topic
   const auto stays = [&](const model::CursorView& cursor) {
     return cursor.kind == model::CursorKind::kSubscription && !removed.contains(cursor.name);
@@ -105,26 +97,17 @@ std::optional<TopicDeletionPrediction> predict_topic_deletion(const model::Snaps
       loses_backlog = loses_backlog || removed.contains(cursor.name);
     }
     if (!loses_backlog) return std::nullopt;
-    return TopicDeletionPrediction{
-        false, true,
-        "The topic loses its last backlog. Once its producers disconnect, the broker will delete the "
-        "topic with its other subscriptions, schema, permissions and policies."};
+    return Warning{.risk = Risk::kTopicDeletion, .topic = {.deleted = true, .waits_for_producers = true}};
   }
-  TopicDeletionPrediction emptied;
-  emptied.warning = "The topic loses its last subscription. ";
+  TopicDeletionPrediction emptied{.last_subscription = true, .deleted = std::nullopt};
   // Under the policy delete_when_no_subscriptions, the broker keeps a compacted topic, because it counts the
   // __compaction cursor as a subscription (PersistentTopic.isActive).
   if (policy)
     emptied.deleted =
         policy->deletes && (policy->when_caught_up || model::find_cursor(topic, "__compaction") == nullptr);
-  if (emptied.deleted == false) {
-    emptied.warning += "The broker will keep the topic.";
-  } else {
-    emptied.warning +=
-        fmt::format("{} broker {} delete the topic with its schema, permissions and policies.",
-                    has_producer ? "Once its producers disconnect, the" : "The", emptied.deleted ? "will" : "may");
-  }
-  return emptied;
+  if (emptied.deleted == false) return Warning{.risk = Risk::kLastSubscription, .topic = emptied};
+  emptied.waits_for_producers = has_producer;
+  return Warning{.risk = Risk::kTopicDeletion, .topic = emptied};
 }
 
 std::string allowed_pause_text(Duration abandoned_after) {
@@ -139,17 +122,6 @@ void add_counted_delayed_messages(const model::TopicView& topic, MessageSample& 
     const model::Position first_unacknowledged{cursor.mark_delete->ledger_id, cursor.mark_delete->entry_id + 1};
     if (first_unacknowledged > sample.newest_delayed) sample.newest_delayed = first_unacknowledged;
   }
-}
-
-std::string uninspected_messages_warning(std::string_view obstacle) {
-  return fmt::format(
-      "The messages could not be inspected, because {}. A removal could delete dead letters or delayed messages.",
-      obstacle);
-}
-
-std::string in_use_warning(std::string_view subscription) {
-  return fmt::format("'{}' may belong to a running application. The plan found no proof that it is unused.",
-                     subscription);
 }
 
 }  // namespace tidemark::plan

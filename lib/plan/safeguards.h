@@ -10,7 +10,7 @@
 #include "detector/naming/silences.h"
 #include "model/protection.h"
 #include "model/snapshot.h"
-#include "plan/caution.h"
+#include "plan/risks.h"
 
 namespace tidemark::plan {
 
@@ -37,28 +37,14 @@ inline bool is_three_part_namespace(std::string_view ns) { return ns.find('/') !
 // True if the names can be written to a plan, and cannot address another resource when they are part of a URL.
 bool are_names_safe_in_url(std::string_view topic, std::string_view subscription);
 
-// Whether the broker's inactive topic deletion will delete a topic once a cleanup removes its last subscription, or its
-// last subscription with a backlog.
-struct TopicDeletionPrediction {
-  bool last_subscription = true;
-  std::optional<bool> deleted;  // whether the broker deletes the topic once it has no producer; empty if unknown
-  std::string warning;
-
-  // Returns the cautions that `warning` states.
-  Cautions cautions() const;
-};
 // Predicts whether the broker deletes `topic` as inactive once the subscriptions in `removed` are gone. Returns nullopt
 // if there is nothing to warn about, as when other subscriptions keep the topic alive.
-std::optional<TopicDeletionPrediction> predict_topic_deletion(const model::Snapshot& snapshot,
-                                                              const model::TopicView& topic,
-                                                              const std::set<std::string_view>& removed);
+std::optional<Warning> predict_topic_deletion(const model::Snapshot& snapshot, const model::TopicView& topic,
+                                              const std::set<std::string_view>& removed);
 
 // Returns the message for a subscription that is skipped because the setting detect.overrides lets it stay idle for
 // `abandoned_after`.
 std::string allowed_pause_text(Duration abandoned_after);
-
-// Returns the warning for a subscription with PlannedRemoval::may_be_in_use. It is not escaped.
-std::string in_use_warning(std::string_view subscription);
 
 // What a few messages of one partition or non-partitioned topic have shown.
 struct MessageSample {
@@ -69,10 +55,5 @@ struct MessageSample {
 // Adds the delayed messages that the broker counts for connected subscriptions to `sample`. They are also in the
 // backlog of every slower subscription, but the broker does not count them there unless it has tried to dispatch them.
 void add_counted_delayed_messages(const model::TopicView& topic, MessageSample& sample);
-
-// Returns the warning for messages that could not be inspected because of `obstacle`.
-std::string uninspected_messages_warning(std::string_view obstacle);
-
-inline constexpr std::string_view kDelayedMessagesRisk = "The backlog has delayed messages that are not yet due.";
 
 }  // namespace tidemark::plan

@@ -66,9 +66,7 @@ void add_warnings(const Recheck& check, Outcome& outcome) {
   for (const GuardResult& guard : check.guards) {
     if (guard.blind_spot == BlindSpot::kUnloadedTopic) outcome.is_partly_checked = true;
     if (guard.blind_spot == BlindSpot::kUnseenCaution) outcome.has_unseen_caution = true;
-    if (guard.blind_spot != BlindSpot::kMessages) continue;
-    outcome.is_uninspected = true;
-    outcome.warnings.insert(guard.reason);
+    if (guard.blind_spot == BlindSpot::kMessages) outcome.is_uninspected = true;
   }
 }
 
@@ -257,7 +255,9 @@ class TopicCleanup {
   bool asks_and_gets_confirmation(const plan::PlannedRemoval& removal, const GuardResult& refusal) {
     if (refusal.blind_spot != BlindSpot::kMessages || late_confirmation_.has_value()) return false;
     if (run_.is_dry_run() || !run_.options.write->confirm) return false;
-    late_confirmation_ = run_.options.write->confirm(removal.topic, refusal.reason);
+    const auto warning = std::ranges::find(latest_check_.warnings, plan::Risk::kUninspected, &plan::Warning::risk);
+    if (warning == latest_check_.warnings.end()) return false;
+    late_confirmation_ = run_.options.write->confirm(removal.topic, *warning);
     run_.cluster.record_question();
     return *late_confirmation_ && run_.wait_for_next_removal();
   }

@@ -28,7 +28,7 @@ struct WriteAccess {
   GuardResults bookies = {GuardResult()};  // whether removing subscriptions is safe for the bookies
   // Asks a person whether to remove subscriptions from `topic` despite `warning`, which the confirmation did not show.
   // Empty if the cleanup is not interactive.
-  std::function<bool(const std::string& topic, const std::string& warning)> confirm = {};
+  std::function<bool(const std::string& topic, const plan::Warning& warning)> confirm = {};
 };
 
 // What happened to one subscription. In a dry run, kRemoved means that it would be removed. The text is not escaped.
@@ -36,11 +36,11 @@ struct Outcome {
   enum Kind { kRemoved, kSkipped, kGone, kFailed, kUnapproved } kind;
   // Why the removal was skipped or failed, or a note on the checks. May be empty.
   std::string detail = {};
-  std::set<std::string> warnings = {};
+  plan::Warnings warnings = {};
   model::FreedStorage frees = {};   // what this removal frees after the earlier ones from the same topic
   bool is_partly_checked = false;   // a dry run read only the metadata of a partition, to avoid loading it
   bool is_uninspected = false;      // the messages could not be inspected, and no other guard objects
-  plan::Cautions cautions = {};     // those that apply to a removal that has passed the checks
+  plan::Risks cautions = {};        // those that apply to a removal that has passed the checks
   bool has_unseen_caution = false;  // the approval does not cover a caution, and no other guard objects
   bool is_temporary = false;        // it was skipped, but the same command may succeed later
 

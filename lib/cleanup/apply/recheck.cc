@@ -182,12 +182,14 @@ GuardResult check_overrides(const plan::Plan& plan, const plan::PlannedRemoval& 
 }
 
 // Checks that the partition's messages were inspected. A dead letter there protects the subscriptions of all
-// partitions.
-GuardResult check_inspected(const LiveTopic::Partition& partition) {
+// partitions. Adds the reason of a failed inspection to `warnings`.
+GuardResult check_inspected(const LiveTopic::Partition& partition, plan::Warnings& warnings) {
   if (!partition.sample) return GuardResult::unknown("only the topic's metadata was read", BlindSpot::kUnloadedTopic);
   const std::string_view obstacle = partition.sample->obstacle;
   if (obstacle.empty()) return GuardResult::safe();
-  return GuardResult::unknown(plan::uninspected_messages_warning(obstacle), BlindSpot::kMessages);
+  const plan::Warning warning{plan::Risk::kUninspected, std::string(obstacle)};
+  warnings.insert(warning);
+  return GuardResult::unknown(warning.sentence(), BlindSpot::kMessages);
 }
 
 // The protection of readers needs the positions of all durable cursors.
@@ -237,18 +239,17 @@ bool has_shorter_retention(const plan::PlannedRemoval& removal, const model::Sna
   return is_lower_limit(current.minutes, shown.minutes) || is_lower_limit(current.megabytes, shown.megabytes);
 }
 
-// The cautions that apply to a removal now, each with its warning.
-using CautionWarnings = std::map<plan::Caution, std::string>;
-
-// Adds `found` to `result`, with a guard for each caution that the approval does not cover.
-void check_cautions_were_shown(const CautionWarnings& found, const plan::PlannedRemoval& removal,
+// Adds the cautions of `found` to `result`, with a guard for each that the approval does not cover.
+void check_cautions_were_shown(const plan::Warnings& found, const plan::PlannedRemoval& removal,
                                const RemovalTracker& removing, Recheck& result) {
-  for (const auto& [caution, warning] : found) {
-    result.cautions.insert(caution);
-    if (removing.was_shown(caution, removal)) continue;
-    result.warnings.insert(warning);
-    result.guards.push_back(
-        GuardResult::unknown("the approval does not cover this risk: " + warning, BlindSpot::kUnseenCaution));
+  for (const plan::Warning& warning : found) {
+    for (const plan::Risk caution : warning.cautions()) {
+      result.cautions.insert(caution);
+      if (removing.was_shown(caution, removal)) continue;
+      result.warnings.insert(warning);
+      result.guards.push_back(GuardResult::unknown("the approval does not cover this risk: " + warning.sentence(),
+                                                   BlindSpot::kUnseenCaution));
+    }
   }
 }
 
@@ -269,7 +270,7 @@ void RemovalTracker::cancel_removal(std::string_view subscription) {
   cached_freed_.clear();
 }
 
-bool RemovalTracker::was_shown(plan::Caution caution, const plan::PlannedRemoval& removal) const {
+bool RemovalTracker::was_shown(plan::Risk caution, const plan::PlannedRemoval& removal) const {
   if (plan::is_joint_effect(caution)) return shown_for_any_removal_.contains(caution);
   return approvals_->covered(removal).contains(caution);
 }
@@ -349,7 +350,8 @@ Recheck recheck(const plan::Plan& plan, const plan::PlannedRemoval& removal, con
   GuardResults guards = check_partition_list(removal, topic);
   guards.insert(guards.begin(), check_overrides(plan, removal, rules.overrides));
   for (const auto& [name, partition] : topic.partitions()) {
-    if (topic.find(name, removal.subscription) == nullptr) result.guards.push_back(check_inspected(partition));
+    if (topic.find(name, removal.subscription) == nullptr)
+      result.guards.push_back(check_inspected(partition, result.warnings));
   }
   result.guards.insert(result.guards.begin(), guards.begin(), guards.end());
   return result;
@@ -363,7 +365,7 @@ Recheck recheck_partitions(const plan::Plan& plan, const plan::PlannedRemoval& r
   guards = check_unused_on_broker(plan, removal, cursors, topic, snapshot);
   guards.push_back(check_unused_in_history(plan, removal, cursors, rules.history));
   model::ProtectionSet protections;
-  CautionWarnings cautions;
+  plan::Warnings cautions;
   bool has_backlog = false;
   bool has_delayed_messages = false;
   // The plan may have been written with other origins than those of today's silences.
@@ -373,7 +375,7 @@ Recheck recheck_partitions(const plan::Plan& plan, const plan::PlannedRemoval& r
     const model::CursorView* cursor = topic.find(planned.topic, removal.subscription);
     if (cursor == nullptr) continue;
     const LiveTopic::Partition& partition = topic.partitions().at(planned.topic);
-    guards.push_back(check_inspected(partition));
+    guards.push_back(check_inspected(partition, result.warnings));
     const model::TopicView& view = *partition.view;
     if (partition.sample && !view.scalable) guards.push_back(check_positions_for_readers(view));
     for (const std::string& group : groups)
@@ -383,27 +385,23 @@ Recheck recheck_partitions(const plan::Plan& plan, const plan::PlannedRemoval& r
     const model::ProtectionSet& found = removing.protections(plan, snapshot, partition.view)[cursor_index];
     protections.insert(found.begin(), found.end());
 
-    if (const std::optional<plan::TopicDeletionPrediction> emptied =
-            plan::predict_topic_deletion(snapshot, view, removing.removed)) {
-      result.warnings.insert(emptied->warning);
-      for (const plan::Caution caution : emptied->cautions()) cautions[caution] = emptied->warning;
+    if (const std::optional<plan::Warning> emptied = plan::predict_topic_deletion(snapshot, view, removing.removed)) {
+      result.warnings.insert(*emptied);
+      cautions.insert(*emptied);
     }
     const bool has_offloaded_data = view.ledgers.sums().offloaded_bytes > 0;
     if (has_offloaded_data && removing.freed_by(removal.subscription, snapshot, partition.view).offloaded_bytes > 0)
-      cautions[plan::Caution::kTieredStorage] = plan::kTieredStorageRisk;
-    if (retention::is_geo_replicated(snapshot, view))
-      cautions[plan::Caution::kGeoReplicated] = plan::kGeoReplicatedRisk;
+      cautions.insert(plan::Warning{plan::Risk::kTieredStorage});
+    if (retention::is_geo_replicated(snapshot, view)) cautions.insert(plan::Warning{plan::Risk::kGeoReplicated});
     if (may_have_been_unloaded(plan, planned, partition, *cursor))
-      cautions[plan::Caution::kUnloadedSincePlan] = plan::kUnloadedSincePlanRisk;
-    if (has_shorter_retention(removal, snapshot, view))
-      cautions[plan::Caution::kShorterRetention] = plan::kShorterRetentionRisk;
+      cautions.insert(plan::Warning{plan::Risk::kUnloadedSincePlan});
+    if (has_shorter_retention(removal, snapshot, view)) cautions.insert(plan::Warning{plan::Risk::kShorterRetention});
     if (has_unread_messages(planned, view, *cursor)) has_backlog = true;
     if (has_delayed_backlog(partition, *cursor)) has_delayed_messages = true;
   }
   guards.push_back(unsafe_if_reason(plan::protection_skip_reason(protections, plan.include)));
   for (const model::Protection protection : protections) {
-    if (const std::optional<plan::Caution> caution = plan::caution_for_waiving(protection))
-      cautions[*caution] = plan::waived_protection_risk(protection);
+    if (const std::optional<plan::Warning> waived = plan::warning_for_waiving(protection)) cautions.insert(*waived);
   }
   check_cautions_were_shown(cautions, removal, removing, result);
   if (has_backlog && !removal.shows_backlog())
@@ -413,8 +411,8 @@ Recheck recheck_partitions(const plan::Plan& plan, const plan::PlannedRemoval& r
         GuardResult::unsafe("it has delayed messages that the plan did not show; to remove it anyway, write a new plan "
                             "with --subscription, which will show them"));
   }
-  if (has_delayed_messages) result.warnings.emplace(plan::kDelayedMessagesRisk);
-  if (removal.may_be_in_use) result.warnings.insert(plan::in_use_warning(removal.subscription));
+  if (has_delayed_messages) result.warnings.insert(plan::Warning{plan::Risk::kDelayedMessages});
+  if (removal.may_be_in_use) result.warnings.insert(plan::Warning{plan::Risk::kMayBeInUse, removal.subscription});
   return result;
 }
 

@@ -22,8 +22,8 @@ using Cursors = std::span<const plan::PlannedCursor>;
 // The result of repeating the safety checks just before a removal.
 struct Recheck {
   GuardResults guards;
-  std::set<std::string> warnings;  // risks and side effects of the removal, given the topic's current state
-  plan::Cautions cautions;         // all that apply now, whether or not the approval covers them
+  plan::Warnings warnings;  // risks and side effects of the removal, given the topic's current state
+  plan::Risks cautions;     // all that apply now, whether or not the approval covers them
 };
 
 // Tracks which subscriptions of one topic a cleanup removes. The approvals and the subscription names must outlive the
@@ -39,7 +39,7 @@ class RemovalTracker {
 
   // True if `caution` was shown for `removal`. A joint effect also counts if it was shown for another removal that was
   // passed to add_expected_removal().
-  bool was_shown(plan::Caution caution, const plan::PlannedRemoval& removal) const;
+  bool was_shown(plan::Risk caution, const plan::PlannedRemoval& removal) const;
 
   // Returns, for each of the partition's cursors, the reasons not to remove it, assuming that all subscriptions passed
   // to add_expected_removal() are removed. The result is cached, because a topic can have thousands of removals. It is
@@ -68,7 +68,7 @@ class RemovalTracker {
   const plan::Approvals* approvals_;
   std::set<std::string_view> expected_removals_;
   std::vector<std::string_view> order_;  // of add_expected_removal(), including cancelled removals
-  plan::Cautions shown_for_any_removal_;
+  plan::Risks shown_for_any_removal_;
   std::map<std::string, CachedProtections> cached_protections_;  // by partition
   std::map<std::string, CachedFreed> cached_freed_;              // by partition
 };

@@ -533,11 +533,11 @@ TEST_CASE("a dry run reports a new caution, and a removal needs it confirmed") {
   Run run;
   run.add_leaks({"gone"});
   run.orders().loaded_ms = run.cluster.ago(kHour);
-  run.write.confirm = [](const std::string& /*topic*/, const std::string& /*warning*/) { return true; };
+  run.write.confirm = [](const std::string& /*topic*/, const plan::Warning& /*warning*/) { return true; };
   const ExecuteSummary predicted = run.dry_run();
   CHECK(predicted.removed == 1);
   CHECK(predicted.with_unseen_caution == 1);
-  const plan::Cautions shown = run.outcomes.at("gone").cautions;
+  const plan::Risks shown = run.outcomes.at("gone").cautions;
 
   const ExecuteSummary unconfirmed = run.apply();
   CHECK(unconfirmed.skipped == 1);
@@ -555,7 +555,7 @@ TEST_CASE("messages that cannot be inspected need a person's answer, and another
 
   const bool answer = GENERATE(false, true);
   int questions = 0;
-  run.write.confirm = [&](const std::string& /*topic*/, const std::string& /*warning*/) {
+  run.write.confirm = [&](const std::string& /*topic*/, const plan::Warning& /*warning*/) {
     ++questions;
     run.orders()["a"].flow_ms = run.cluster.ago(0);
     return answer;

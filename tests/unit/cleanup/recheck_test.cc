@@ -322,26 +322,26 @@ const std::vector<Row> kChangesToWhatWasShown{
      .removed = [](Scene& s) { s.topic()["live"].consumers = 0; }},
     {.name = "it has become the last subscription", .reason = "not cover this risk: The topic loses its last subscription",
      .both = [](Scene& s) { s.remove_live(); s.cluster.configuration["brokerDeleteInactiveTopicsEnabled"] = "false"; },
-     .removed = [](Scene& s) { s.removal.cautions = {plan::Caution::kLastSubscription}; }},
+     .removed = [](Scene& s) { s.removal.cautions = {plan::Risk::kLastSubscription}; }},
     {.name = "the broker would now delete the topic", .reason = "will delete the topic",
-     .both = [](Scene& s) { s.remove_live(); s.removal.cautions = {plan::Caution::kLastSubscription}; },
-     .removed = [](Scene& s) { s.removal.cautions.insert(plan::Caution::kTopicDeletion); }},
+     .both = [](Scene& s) { s.remove_live(); s.removal.cautions = {plan::Risk::kLastSubscription}; },
+     .removed = [](Scene& s) { s.removal.cautions.insert(plan::Risk::kTopicDeletion); }},
     {.name = "the backlog was offloaded", .reason = "tiered storage",
      .both = [](Scene& s) { s.topic().ledgers[0].offloaded = true; },
-     .removed = [](Scene& s) { s.removal.cautions = {plan::Caution::kTieredStorage}; }},
+     .removed = [](Scene& s) { s.removal.cautions = {plan::Risk::kTieredStorage}; }},
     {.name = "no other subscription keeps the offloaded ledger", .reason = "tiered storage",
      .both = [](Scene& s) { s.topic().ledgers[0].offloaded = true; },
      .skipped = [](Scene& s) { s.topic()["live"].mark_delete = Position{11, 0}; },
      .removed = [](Scene& s) { s.topic()["live"].mark_delete = Position{10, 0}; }},
     {.name = "the topic has become geo-replicated", .reason = "geo-replicated",
      .both = [](Scene& s) { s.cluster.respond("/namespaces/acme/shop", R"({"replication_clusters":["fake","peer"]})"); },
-     .removed = [](Scene& s) { s.removal.cautions = {plan::Caution::kGeoReplicated}; }},
+     .removed = [](Scene& s) { s.removal.cautions = {plan::Risk::kGeoReplicated}; }},
     {.name = "the topic was loaded again", .reason = "may have been unloaded",
      .skipped = [](Scene& s) { s.topic().loaded_ms = s.ago(kDay - 1); },
      .removed = [](Scene& s) { s.planned().position_ms = s.topic().loaded_ms = s.ago(kDay - 1); }},
     {.name = "the topic was loaded again, and nobody confirmed that", .reason = "may have been unloaded",
      .both = [](Scene& s) { s.topic().loaded_ms = s.ago(kHour); },
-     .removed = [](Scene& s) { s.removal.cautions = {plan::Caution::kUnloadedSincePlan}; }},
+     .removed = [](Scene& s) { s.removal.cautions = {plan::Risk::kUnloadedSincePlan}; }},
     {.name = "an unloaded topic was loaded and unloaded again", .reason = "may have been unloaded",
      .both = [](Scene& s) { s.topic().is_unloaded = true; s.plan_again(); },
      .skipped = [](Scene& s) { s.topic().loaded_ms = s.ago(kHour); }},
@@ -361,10 +361,10 @@ const std::vector<Row> kChangesToWhatWasShown{
      .removed = [](Scene& s) { s.set_retention(-1, -1); }},
     {.name = "--include waives a dead letter that the plan did not show", .reason = "not cover this risk: Included on request",
      .both = [](Scene& s) { s.set_message_header("X-Pulsar-PROPERTY-REAL_TOPIC: t"); s.plan.include = {model::Protection::kDeadLetter}; },
-     .removed = [](Scene& s) { s.removal.cautions = {plan::Caution::kDeadLetter}; }},
+     .removed = [](Scene& s) { s.removal.cautions = {plan::Risk::kDeadLetter}; }},
     {.name = "--include waives a replication that the plan did not show", .reason = "not cover this risk: Included on request",
      .both = [](Scene& s) { s.gone().is_replicated = true; s.plan.include = {model::Protection::kReplicated}; },
-     .removed = [](Scene& s) { s.removal.cautions = {plan::Caution::kReplicated}; }},
+     .removed = [](Scene& s) { s.removal.cautions = {plan::Risk::kReplicated}; }},
 };
 
 const std::vector<Row> kReasonsToKeep{
@@ -511,7 +511,7 @@ TEST_CASE("a warning about the topic covers all its removals, and one about a su
   Scene scene;
   plan::PlannedRemoval other;
   other.subscription = "other";
-  other.cautions = {plan::Caution::kLastSubscription, plan::Caution::kTopicDeletion, plan::Caution::kReplicated};
+  other.cautions = {plan::Risk::kLastSubscription, plan::Risk::kTopicDeletion, plan::Risk::kReplicated};
   scene.tracker.add_expected_removal(other);
   scene.tracker.cancel_removal(other.subscription);  // It is already gone.
   scene.remove_live();

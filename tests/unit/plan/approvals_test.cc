@@ -56,11 +56,10 @@ TEST_CASE("a confirmation replaces a member's joint effects, and adds to its oth
   Plan plan = two_groups();
   PlannedRemoval& shown = plan.groups[0].members[0];
   PlannedRemoval& other = plan.groups[0].members[1];
-  shown.cautions = other.cautions = {Caution::kTopicDeletion, Caution::kGeoReplicated};
-  const Confirmed confirmed{.cautions = {Caution::kTieredStorage, Caution::kUnloadedSincePlan}, .is_uninspected = true};
+  shown.cautions = other.cautions = {Risk::kTopicDeletion, Risk::kGeoReplicated};
+  const Confirmed confirmed{.cautions = {Risk::kTieredStorage, Risk::kUnloadedSincePlan}, .is_uninspected = true};
   const Approvals approvals = Approvals::in_file(plan).with_confirmation({{&shown, confirmed}});
-  CHECK(approvals.covered(shown) ==
-        Cautions{Caution::kTieredStorage, Caution::kGeoReplicated, Caution::kUnloadedSincePlan});
+  CHECK(approvals.covered(shown) == Risks{Risk::kTieredStorage, Risk::kGeoReplicated, Risk::kUnloadedSincePlan});
   CHECK(approvals.confirmed(shown).is_uninspected);
   CHECK(approvals.covered(other) == other.cautions);
   CHECK_FALSE(approvals.confirmed(other).is_uninspected);

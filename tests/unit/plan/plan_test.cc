@@ -144,7 +144,7 @@ TEST_CASE("the plan estimates disk usage after a removal by dividing the freed b
   Cluster cluster;
   add_abandoned_subscriptions(cluster, kPods);
   cluster.snapshot.defaults.write_quorum = 2;
-  CHECK(cluster.plan().outcome.obstacle == detector::Obstacle::kUsageUnknown);
+  CHECK(cluster.plan().notes.outcome.obstacle == detector::Obstacle::kUsageUnknown);
   for (const double usage : {0.4, 0.8}) {
     auto& bookie = cluster.snapshot.bookies.emplace_back();
     bookie.name = usage > 0.5 ? "fuller" : "emptier";
@@ -153,11 +153,11 @@ TEST_CASE("the plan estimates disk usage after a removal by dividing the freed b
     bookie.capacity_bytes = 2000;
   }
   const plan::Plan plan = cluster.plan();
-  CHECK(plan.outcome.freed == plan.frees());
-  REQUIRE(plan.outcome.disks.size() == 2);
-  CHECK(std::round(100 * plan.outcome.disks[0].usage_after) == 20);
-  CHECK(std::round(100 * plan.outcome.disks[1].usage_after) == 40);
-  CHECK(plan::plan_summary(plan).at(0).ends_with(outcome_sentence("Approving all", plan.outcome)));
+  CHECK(plan.notes.outcome.freed == plan.frees());
+  REQUIRE(plan.notes.outcome.disks.size() == 2);
+  CHECK(std::round(100 * plan.notes.outcome.disks[0].usage_after) == 20);
+  CHECK(std::round(100 * plan.notes.outcome.disks[1].usage_after) == 40);
+  CHECK(plan::plan_summary(plan).at(0).ends_with(outcome_sentence("Approving all", plan.notes.outcome)));
 }
 
 TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
@@ -256,10 +256,10 @@ TEST_CASE("the plan warns about a subscription that seems never to have acknowle
   Cluster cluster;
   auto& topic = cluster.topic(kTopic, {leftover(kTopic, "history", /*entry=*/3)});
   topic.cursors[0].created_ms = 500;
-  REQUIRE(contains(plan::plan_yaml(cluster.plan()), std::string(plan::kNeverAcknowledgedRisk)));
+  REQUIRE(contains(plan::plan_yaml(cluster.plan()), Warning{Risk::kNeverAcknowledged}.sentence()));
   SECTION("acknowledged since the load") { topic.cursors[0].mark_delete_advanced_ms = 600; }
   SECTION("older than its ledger") { topic.cursors[0].created_ms = -86400000; }
-  CHECK_FALSE(contains(plan::plan_yaml(cluster.plan()), std::string(plan::kNeverAcknowledgedRisk)));
+  CHECK_FALSE(contains(plan::plan_yaml(cluster.plan()), Warning{Risk::kNeverAcknowledged}.sentence()));
 }
 
 TEST_CASE("an unloaded topic is planned only after a lookup of its shadow topics") {
