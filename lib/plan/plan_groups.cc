@@ -23,32 +23,34 @@ EvidenceStrength evidence_strength_of(const PlannedRemoval& removal) {
   return removal.state == model::State::kSuspect ? EvidenceStrength::kSuspect : EvidenceStrength::kSelectedByName;
 }
 
-namespace {
-
-// Returns the key by which removals are grouped. That is the name pattern for those with the `strongest` evidence among
-// their namesakes, and a unique key for a subscription with delayed messages. NUL is a safe separator, because
-// are_names_safe_in_url() rejects names that contain it.
-std::string group_key(const PlannedRemoval& removal, EvidenceStrength strongest) {
-  if (removal.has_delayed_messages) return removal.topic + '\0' + removal.subscription;
-  const EvidenceStrength own = evidence_strength_of(removal);
-  return own == strongest ? removal.group : '\0' + std::to_string(static_cast<int>(own)) + removal.group;
+ApprovalKey ApprovalKey::of(const PlannedRemoval& removal) {
+  const std::string ns(model::namespace_of(removal.topic));
+  if (removal.has_delayed_messages) return {ns, removal.subscription, evidence_strength_of(removal), removal.topic};
+  return {ns, removal.group, evidence_strength_of(removal)};
 }
+
+namespace {
 
 // Groups `removals` and sorts the groups by size. The sizes take into account that subscriptions outside the plan may
 // pin the same ledgers.
 std::vector<std::pair<results::Group, std::vector<PlannedRemoval>>> group_and_sort_by_size(
     std::deque<PlannedRemoval> removals, const results::Evaluation& evaluation) {
-  std::map<std::pair<std::string, std::string>, std::string> keys;                      // by topic and subscription
-  std::map<std::pair<std::string, std::string>, std::vector<PlannedRemoval>> members;   // by namespace and key
-  std::map<std::pair<std::string, std::string>, std::set<EvidenceStrength>> strengths;  // by namespace and pattern
-  for (const auto& removal : removals)
-    strengths[{std::string(model::namespace_of(removal.topic)), removal.group}].insert(evidence_strength_of(removal));
+  using Names = std::pair<std::string, std::string>;
+  std::map<ApprovalKey, std::vector<PlannedRemoval>> by_key;
+  std::map<Names, std::set<EvidenceStrength>> strengths;  // by namespace and pattern
   for (; !removals.empty(); removals.pop_front()) {
-    PlannedRemoval& removal = removals.front();
-    const std::string ns(model::namespace_of(removal.topic));
-    const auto& key = keys[{removal.topic, removal.subscription}] =
-        group_key(removal, *strengths.at({ns, removal.group}).begin());
-    members[{ns, key}].push_back(std::move(removal));
+    const ApprovalKey key = ApprovalKey::of(removals.front());
+    strengths[{key.ns, removals.front().group}].insert(key.evidence);
+    by_key[key].push_back(std::move(removals.front()));
+  }
+  // The ranking counts a pattern's unlisted members with its strongest part. Each other part gets a unique label.
+  std::map<Names, std::string> keys;                     // the labels, by topic and subscription
+  std::map<Names, std::vector<PlannedRemoval>> members;  // by namespace and label
+  for (auto& [key, of_key] : by_key) {
+    const bool is_strongest = key.topic.empty() && key.evidence == *strengths.at({key.ns, key.name}).begin();
+    const std::string label = is_strongest ? key.name : '\0' + std::to_string(members.size());
+    for (const PlannedRemoval& member : of_key) keys[{member.topic, member.subscription}] = label;
+    members[{key.ns, label}] = std::move(of_key);
   }
   const auto find = [&](const results::Subscription& one) {
     return keys.find({std::string(results::topic_of(one)), std::string(one.cursor)});
@@ -181,17 +183,13 @@ std::vector<PlannedGroup> group_removals(std::deque<PlannedRemoval> removals, co
   return groups;
 }
 
-std::vector<PlannedGroup> split_by_evidence(PlannedGroup group) {
-  std::vector<PlannedGroup> parts;
-  if (std::ranges::adjacent_find(group.members, std::not_equal_to{}, evidence_strength_of) == group.members.end()) {
-    if (!group.members.empty()) parts.push_back(std::move(group));
-    return parts;
-  }
-  std::map<EvidenceStrength, std::vector<PlannedRemoval>> members;
+std::vector<PlannedGroup> split_by_approval_key(PlannedGroup group) {
+  std::map<ApprovalKey, std::vector<PlannedRemoval>> members;
   for (PlannedRemoval& member : std::exchange(group.members, {}))
-    members[evidence_strength_of(member)].push_back(std::move(member));
+    members[ApprovalKey::of(member)].push_back(std::move(member));
+  std::vector<PlannedGroup> parts;
   parts.reserve(members.size());
-  for (auto& [strength, of_part] : members) parts.emplace_back(group).members = std::move(of_part);
+  for (auto& [key, of_part] : members) parts.emplace_back(group).members = std::move(of_part);
   return parts;
 }
 

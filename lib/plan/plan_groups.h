@@ -2,6 +2,7 @@
 // Arranges the removals of a plan in the groups that a person decides on. The functions do no I/O and are thread-safe.
 // Their text is not escaped.
 
+#include <compare>
 #include <cstdint>
 #include <deque>
 #include <span>
@@ -16,18 +17,29 @@ namespace tidemark::plan {
 enum class EvidenceStrength : std::uint8_t { kInactive, kSuspect, kSelectedByName, kMayBeInUse };
 EvidenceStrength evidence_strength_of(const PlannedRemoval& removal);
 
+// One approval covers the removals that have equal keys.
+struct ApprovalKey {
+  static ApprovalKey of(const PlannedRemoval& removal);
+
+  std::string ns;
+  std::string name;           // the group's pattern, or one subscription
+  EvidenceStrength evidence;  // a suspect is never approved along with an abandoned subscription
+  std::string topic = {};     // set for delayed messages, which need their own approval
+
+  auto operator<=>(const ApprovalKey&) const = default;
+};
+
 // Drops the members of the groups that account for less than `min_bytes` of the freed data.
 std::deque<PlannedRemoval> without_small_groups(std::deque<PlannedRemoval> removals,
                                                 const results::Evaluation& evaluation, std::int64_t min_bytes);
 
-// Groups `removals`, largest first. Members with weaker evidence than their namesakes form a separate group, and a
-// subscription with delayed messages gets its own. Call describe_risks() to add the members' risks.
+// Groups `removals` by their ApprovalKey, largest first. Call describe_risks() to add the members' risks.
 std::vector<PlannedGroup> group_removals(std::deque<PlannedRemoval> removals, const results::Evaluation& evaluation,
                                          const PlanOptions& options);
 
-// Divides a group from a plan file, so that each part has one strength of evidence, strongest first. Each part keeps
-// the group's answer. Returns no part for a group without members.
-std::vector<PlannedGroup> split_by_evidence(PlannedGroup group);
+// Divides a group from a plan file, so that each part has one ApprovalKey, strongest evidence first. Each part keeps
+// the group's approval. Returns no part for a group without members.
+std::vector<PlannedGroup> split_by_approval_key(PlannedGroup group);
 
 // True if a member is in the group for another reason than its name, as in a learned group. A name that a person chose
 // can then be among the members.

@@ -320,7 +320,7 @@ Plan read_plan(const YamlValue& document, RemovalsReadAhead& removals) {
   if (!fields.has("remove")) reject(document, "'remove' is missing");
   std::set<SubscriptionKey> seen;
   for (const auto& entry : fields.list("remove")) {
-    std::ranges::move(split_by_evidence(read_group(entry, removals, seen)), std::back_inserter(plan.groups));
+    std::ranges::move(split_by_approval_key(read_group(entry, removals, seen)), std::back_inserter(plan.groups));
   }
   std::vector<KeptEntry> kept;
   for (const auto& entry : fields.list("kept")) kept.push_back(read_kept_entry(entry));

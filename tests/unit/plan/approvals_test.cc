@@ -1,10 +1,12 @@
 #include "plan/approvals.h"
 
+#include "plan/plan_groups.h"
 #include "support/catch.h"
 
 namespace approvals_test {
 
 using namespace tidemark::plan;
+using tidemark::model::State;
 
 namespace {
 
@@ -15,6 +17,15 @@ Plan two_groups() {
   for (PlannedGroup& group : plan.groups) group.members.resize(2);
   plan.groups.front().approved = true;
   return plan;
+}
+
+PlannedRemoval abandoned_pod(const std::string& name) {
+  PlannedRemoval removal;
+  removal.topic = "persistent://acme/shop/orders";
+  removal.subscription = name;
+  removal.group = "web-*";
+  removal.state = State::kAbandoned;
+  return removal;
 }
 
 }  // namespace
@@ -63,6 +74,42 @@ TEST_CASE("a confirmation replaces a member's joint effects, and adds to its oth
   CHECK(approvals.confirmed(shown).is_uninspected);
   CHECK(approvals.covered(other) == other.cautions);
   CHECK_FALSE(approvals.confirmed(other).is_uninspected);
+}
+
+TEST_CASE("one approval covers a group's abandoned and unused members on all topics of a namespace") {
+  PlannedRemoval other = abandoned_pod("web-2");
+  other.topic = "persistent://acme/shop/refunds";
+  other.state = State::kUnused;
+  CHECK(ApprovalKey::of(other) == ApprovalKey::of(abandoned_pod("web-1")));
+}
+
+TEST_CASE("a removal needs its own approval") {
+  PlannedRemoval first = abandoned_pod("web-1");
+  PlannedRemoval other = first;
+  SECTION("in another namespace") { other.topic = "persistent://acme/web/orders"; }
+  SECTION("in another group") { other.group = "api-*"; }
+  SECTION("with weaker evidence") { other.state = GENERATE(State::kSuspect, State::kIdle, State::kUnknown); }
+  SECTION("if it may be in use") { other.may_be_in_use = true; }
+  SECTION("with delayed messages") {
+    other.has_delayed_messages = true;
+    SECTION("beside a member without them") { other.subscription = "web-*"; }
+    SECTION("beside a namesake with them") {
+      first.has_delayed_messages = true;
+      other.topic = "persistent://acme/shop/refunds";
+    }
+  }
+  CHECK(ApprovalKey::of(other) != ApprovalKey::of(first));
+}
+
+TEST_CASE("a group in a plan file is divided by its approval keys, strongest evidence first") {
+  PlannedGroup group;
+  CHECK(split_by_approval_key(group).empty());
+  group.members = {abandoned_pod("web-1"), abandoned_pod("web-2"), abandoned_pod("web-3")};
+  group.members[0].state = State::kSuspect;
+  const std::vector<PlannedGroup> parts = split_by_approval_key(group);
+  REQUIRE(parts.size() == 2);
+  CHECK(parts[0].members.size() == 2);
+  CHECK(parts[1].members.at(0).subscription == "web-1");
 }
 
 }  // namespace approvals_test
