@@ -317,9 +317,6 @@ int run(const PlanArguments& command) {
   const config::Settings& settings = sources ? sources->settings().all : given->all;
   options->abandoned_after = settings.detect.abandoned_after;
   options->overrides = settings.detect.overrides;
-  auto origins = detector::OriginPatterns::compile(monitor::thresholds_from_settings(settings).origins);
-  if (!origins) return fail(origins.error());
-  options->origins = std::move(*origins);
   auto input = sources ? scan_cluster(*sources, filter) : replay_recording(command, settings, filter);
   if (!input) return recorded ? report_replay_error(input.error()) : fail(input.error());
   if (!input->snapshot->untracked.is_empty()) {

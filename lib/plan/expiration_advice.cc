@@ -34,11 +34,8 @@ bool may_have_to_stay(const model::CursorVerdict& cursor, const results::Evaluat
   // An unloaded topic can hide the property tidemark.keep.
   const bool is_loaded = evaluation.find_topic(cursor.topic)->loaded == model::Loaded::kYes;
   if (!is_loaded || cursor.connection == model::Connection::kUnknown) return true;
-  // To save time, the evaluation does not match the names on a healthy topic.
-  const std::string group =
-      cursor.group.empty() ? options.origins.infer_origin(cursor.cursor, cursor.topic).group : cursor.group;
-  return silences.find_keep({}, {cursor.topic, cursor.cursor, group}, evaluation.at_ms).active ||
-         find_override(options.overrides, cursor.topic, cursor.cursor, group);
+  return silences.find_keep({}, {cursor.topic, cursor.cursor, cursor.group}, evaluation.at_ms).active ||
+         find_override(options.overrides, cursor.topic, cursor.cursor, cursor.group);
 }
 
 }  // namespace

@@ -161,7 +161,7 @@ class Planner {
   // Fills `plan.groups` and `plan.skipped`.
   void fill(Plan& plan) && {
     apply_protections();
-    plan.groups = group_removals(take_removals(plan), evaluation_, options_);
+    plan.groups = group_removals(take_removals(plan), evaluation_);
     suggest_expirations(plan.groups, snapshot_, evaluation_);
     std::map<std::string_view, TopicRemovals> topics;
     for (auto& group : plan.groups) {

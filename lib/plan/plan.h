@@ -12,7 +12,6 @@
 
 #include "base/time.h"
 #include "config/settings.h"
-#include "detector/naming/origin.h"
 #include "model/freed_storage.h"
 #include "model/results/evaluation.h"
 #include "model/selection.h"
@@ -180,8 +179,7 @@ struct PlanOptions {
   bool skips_in_use = false;  // true with --skip-in-use, which makes an exact name as careful as a glob
   Duration abandoned_after = config::Detect{}.abandoned_after;
   config::Overrides overrides;
-  detector::OriginPatterns origins;  // the same as in the evaluation
-  std::int64_t min_bytes = 0;        // groups that free fewer bytes are left out of the plan
+  std::int64_t min_bytes = 0;  // groups that free fewer bytes are left out of the plan
   TopicLookups lookups;
   std::map<std::string, MessageSample, std::less<>> message_samples;  // by partition or non-partitioned topic
   // If true, the plan skips each topic that has not been checked for being a shadow topic or the source of one. The

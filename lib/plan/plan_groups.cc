@@ -8,7 +8,9 @@
 #include <set>
 #include <utility>
 
+#include "base/lookup.h"
 #include "base/units.h"
+#include "detector/naming/connected_members.h"
 #include "detector/naming/naming.h"
 #include "detector/naming/origin.h"
 #include "model/name_glob.h"
@@ -69,50 +71,21 @@ std::vector<std::pair<results::Group, std::vector<PlannedRemoval>>> group_and_so
   return ranked;
 }
 
-// The subscriptions that have a consumer. Each namespace is read when it is first needed.
-class ConnectedSubscriptions {
- public:
-  ConnectedSubscriptions(const results::Evaluation& evaluation, const detector::OriginPatterns& origins)
-      : evaluation_(evaluation), origins_(origins) {}
-
-  // Sets `connected` and `connected_lookalikes` of the group.
-  void describe(PlannedGroup& group) {
-    const std::string& pattern = group.members.front().group;
-    Namespace& ns = read_namespace(group.ns);
-    group.connected = ns.count_by_group[pattern];
-    std::set<std::string_view> topics;
-    for (const PlannedRemoval& member : group.members) topics.insert(member.topic);
-    for (const std::string_view topic : topics) {
-      for (const auto& [name, own_group] : ns.by_topic[topic]) {
-        if (own_group != pattern && model::fits_group_name(pattern, name)) group.connected_lookalikes.emplace(name);
+// Sets `connected` and `connected_lookalikes` of the group.
+void add_connected(detector::ConnectedMembers& connected, PlannedGroup& group) {
+  const std::string& pattern = group.members.front().group;
+  if (const auto* names = find_value(connected.last_seen_in(group.ns), pattern)) group.connected = names->size();
+  std::set<std::string_view> topics;
+  for (const PlannedRemoval& member : group.members) topics.insert(member.topic);
+  for (const std::string_view topic : topics) {
+    for (const auto& [own_group, names] : connected.last_seen_in(topic)) {
+      if (own_group == pattern) continue;
+      for (const std::string_view name : names) {
+        if (model::fits_group_name(pattern, name)) group.connected_lookalikes.emplace(name);
       }
     }
   }
-
- private:
-  struct Namespace {
-    std::map<std::string, std::size_t> count_by_group;
-    std::map<std::string_view, std::vector<std::pair<std::string_view, std::string>>> by_topic;  // names and groups
-  };
-
-  Namespace& read_namespace(const std::string& name) {
-    const auto [entry, is_new] = namespaces_.try_emplace(name);
-    Namespace& ns = entry->second;
-    if (!is_new) return ns;
-    evaluation_.for_each_subscription({.ns = name}, [&](const results::Subscription& one) {
-      if (one.consumers.value_or(0) == 0) return;
-      // To save time, the evaluation does not match the names on a healthy topic.
-      std::string group = one.group.empty() ? origins_.infer_origin(one.cursor, one.topic).group : one.group;
-      ++ns.count_by_group[group];
-      ns.by_topic[results::topic_of(one)].emplace_back(one.cursor, std::move(group));
-    });
-    return ns;
-  }
-
-  const results::Evaluation& evaluation_;
-  const detector::OriginPatterns& origins_;
-  std::map<std::string, Namespace> namespaces_;
-};
+}
 
 PlannedGroup make_planned_group(const results::Group& found, std::vector<PlannedRemoval> members) {
   PlannedGroup group;
@@ -157,13 +130,12 @@ std::deque<PlannedRemoval> without_small_groups(std::deque<PlannedRemoval> remov
   return large;
 }
 
-std::vector<PlannedGroup> group_removals(std::deque<PlannedRemoval> removals, const results::Evaluation& evaluation,
-                                         const PlanOptions& options) {
-  ConnectedSubscriptions connected(evaluation, options.origins);
+std::vector<PlannedGroup> group_removals(std::deque<PlannedRemoval> removals, const results::Evaluation& evaluation) {
+  detector::ConnectedMembers connected(evaluation);
   std::vector<PlannedGroup> groups;
   for (auto& [found, members] : group_and_sort_by_size(std::move(removals), evaluation)) {
     auto& group = groups.emplace_back(make_planned_group(found, std::move(members)));
-    connected.describe(group);
+    add_connected(connected, group);
     if (found.worst.group_basis == model::GroupBasis::kComparison) {
       group.risks.emplace_back(
           "The members are grouped because they were used one after another. Check the list for a name that a person "

@@ -34,8 +34,7 @@ std::deque<PlannedRemoval> without_small_groups(std::deque<PlannedRemoval> remov
                                                 const results::Evaluation& evaluation, std::int64_t min_bytes);
 
 // Groups `removals` by their ApprovalKey, largest first. Call describe_risks() to add the members' risks.
-std::vector<PlannedGroup> group_removals(std::deque<PlannedRemoval> removals, const results::Evaluation& evaluation,
-                                         const PlanOptions& options);
+std::vector<PlannedGroup> group_removals(std::deque<PlannedRemoval> removals, const results::Evaluation& evaluation);
 
 // Divides a group from a plan file, so that each part has one ApprovalKey, strongest evidence first. Each part keeps
 // the group's approval. Returns no part for a group without members.

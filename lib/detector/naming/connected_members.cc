@@ -7,32 +7,25 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <utility>
 
 #include "base/units.h"
 #include "detector/naming/naming.h"
-#include "detector/naming/origin.h"
 #include "model/results/subscription.h"
+#include "model/selection.h"
 #include "model/snapshot.h"
 #include "model/states.h"
 
 namespace tidemark::detector {
 
-results::Subscription with_group(results::Subscription subscription, const OriginPatterns& origins) {
-  if (!subscription.group.empty()) return subscription;
-  NameOrigin inferred = origins.infer_origin(subscription.cursor, subscription.topic);
-  subscription.origin = inferred.origin;
-  subscription.group = std::move(inferred.group);
-  return subscription;
-}
-
-const ConnectedMembers::TopicGroups& ConnectedMembers::read(std::string_view topic) {
-  const auto [entry, is_new] = topics_.try_emplace(std::string(topic));
-  TopicGroups& groups = entry->second;
+const ConnectedMembers::Groups& ConnectedMembers::read(std::string_view place) {
+  const auto [entry, is_new] = places_.try_emplace(std::string(place));
+  Groups& groups = entry->second;
   if (!is_new) return groups;
-  evaluation_->for_each_subscription({.topic = std::string(topic)}, [&](const results::Subscription& one) {
-    if (one.kind != model::CursorKind::kSubscription || one.connection == model::Connection::kIdle) return;
-    const results::Subscription member = with_group(one, *origins_);
+  results::Filter filter;
+  (model::is_topic_place(place) ? filter.topic : filter.ns) = place;
+  evaluation_->for_each_subscription(filter, [&](const results::Subscription& member) {
+    if (member.consumers > 0) groups.last_seen[member.group].push_back(member.cursor);
+    if (member.kind != model::CursorKind::kSubscription || member.connection == model::Connection::kIdle) return;
     if (member.connection == model::Connection::kUnknown) {
       groups.unknown.insert(member.group);
       return;
@@ -46,7 +39,7 @@ const ConnectedMembers::TopicGroups& ConnectedMembers::read(std::string_view top
 std::optional<std::int64_t> ConnectedMembers::count(std::string_view group, const std::set<std::string_view>& topics) {
   std::int64_t sum = 0;
   for (const std::string_view topic : topics) {
-    const TopicGroups& groups = read(topic);
+    const Groups& groups = read(topic);
     if (groups.unknown.contains(group)) return std::nullopt;
     if (const auto found = groups.connected.find(group); found != groups.connected.end()) sum += found->second;
   }

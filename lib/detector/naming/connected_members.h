@@ -8,41 +8,41 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "detector/naming/naming.h"
-#include "detector/naming/origin.h"
 #include "model/results/evaluation.h"
-#include "model/results/subscription.h"
 
 namespace tidemark::detector {
 
-// Returns the subscription with its group and origin. To save time, an evaluation omits them for a healthy one.
-results::Subscription with_group(results::Subscription subscription, const OriginPatterns& origins);
-
-// Reads each topic when it is first needed. Topics are named without their partition. The constructor's arguments
-// must outlive the object. Not thread-safe.
+// Reads each topic or namespace when it is first needed. Topics are named without their partition. The evaluation must
+// outlive the object. Not thread-safe.
 class ConnectedMembers {
  public:
-  ConnectedMembers(const results::Evaluation& evaluation, const OriginPatterns& origins)
-      : evaluation_(&evaluation), origins_(&origins) {}
+  using NamesByGroup = std::map<std::string, std::vector<std::string_view>, std::less<>>;
+
+  explicit ConnectedMembers(const results::Evaluation& evaluation) : evaluation_(&evaluation) {}
 
   // Returns how many members on `topics` have a consumer, or nullopt if that is unknown for some member.
   std::optional<std::int64_t> count(std::string_view group, const std::set<std::string_view>& topics);
   // Returns the groups with a connected member whose client takes a new name at each start.
   const std::set<std::string>& leaking_groups_on(std::string_view topic) { return read(topic).leaking_groups; }
+  // Returns the subscriptions and readers of a topic or namespace that had a consumer when they were last read, even if
+  // that is not current.
+  const NamesByGroup& last_seen_in(std::string_view place) { return read(place).last_seen; }
 
  private:
-  struct TopicGroups {
+  struct Groups {
     std::map<std::string, std::int64_t, std::less<>> connected;
     std::set<std::string, std::less<>> unknown;
     std::set<std::string> leaking_groups;
+    NamesByGroup last_seen;
   };
 
-  const TopicGroups& read(std::string_view topic);
+  const Groups& read(std::string_view place);
 
   const results::Evaluation* evaluation_;
-  const OriginPatterns* origins_;
-  std::map<std::string, TopicGroups, std::less<>> topics_;
+  std::map<std::string, Groups, std::less<>> places_;
 };
 
 // Says what the result of ConnectedMembers::count() means for a group of generated names.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "detector/naming/origin.h"
 #include "plan/expiration_advice.h"
 #include "plan/plan_formats.h"
 #include "plan/plan_groups.h"
