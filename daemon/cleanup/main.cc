@@ -248,7 +248,7 @@ class Cleanup {
       print_last_command(kDecideAndRun, repeat_command(/*with_yes=*/false));
     } else if (summary.failed > 0) {
       print_last_command(kFixAndRun, repeat_command(may_repeat_yes));
-    } else if (summary.skipped_temporarily > 0 || has_temporary_skips_) {
+    } else if (summary.skipped_temporarily > 0) {
       print_last_command(kTryAgain, repeat_command(may_repeat_yes));
     } else if (!bookies.compaction_hint.empty()) {
       print_last_command(bookies.compaction_hint, compact_command());
@@ -290,13 +290,12 @@ class Cleanup {
       return bookies_->check(removal);
     };
     Preview preview(plan_, cluster_, options_);
-    const Result<Confirmation> confirmed =
+    const Result<plan::Approvals> confirmed =
         review_and_confirm(file_, approvals_, preview, questions,
                            {check_for_confirmation, std::bind_front(&BookieSteps::predict_removal, &*bookies_)}, risks_,
                            std::bind_front(&KeepSteps::store_from_prompt, &keeps_));
     if (!confirmed) return confirmed.error();
-    approvals_ = confirmed->approvals;
-    has_temporary_skips_ = confirmed->has_temporary_skips;
+    approvals_ = *confirmed;
     const cleanup::BookieCautions confirmed_cautions = bookies_->cautions(shown);
     const Result<std::string> text = bookies_->check(shown);
     if (!text) return text.error();
@@ -428,8 +427,7 @@ class Cleanup {
   std::optional<BookieSteps> bookies_;  // set by find_bookies()
   bool has_unseen_bookie_caution_ = false;
   KeepSteps keeps_{session_, std::bind_front(&Cleanup::open_audit_log, this)};
-  bool has_temporary_skips_ = false;  // see Confirmation
-  Outcomes outcomes_;                 // of the approved removals, or of all if previews_whole_plan()
+  Outcomes outcomes_;  // of the approved removals, or of all if previews_whole_plan()
 };
 
 // Runs tidemark-cleanup and returns its exit code. An error means that nothing was removed or compacted.

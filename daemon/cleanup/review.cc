@@ -133,7 +133,7 @@ class Review {
         store_keeps_(store_keeps),
         asks_about_groups_(questions == PromptMode::kEachGroup) {}
 
-  Result<Confirmation> run() && {
+  Result<plan::Approvals> run() && {
     const auto count = asks_about_groups_ ? plan_.groups.size() : 0;
     std::size_t index = 0;
     if (count > 0) {
@@ -148,7 +148,7 @@ class Review {
       if (*step == Step::kBack) {
         index -= std::min<std::size_t>(index, 1);
       } else if (index == count) {
-        return Confirmation{std::move(approvals_), has_temporary_skips_};
+        return std::move(approvals_);
       } else {
         index = *step == Step::kQuit ? count : next_unanswered(index + 1);
       }
@@ -313,7 +313,7 @@ class Review {
       const Outcome& outcome = effects.outcomes.at(member);
       confirmed[member] = {.cautions = outcome.cautions, .is_uninspected = outcome.is_uninspected};
       if (outcome.kind == Outcome::kSkipped) confirmed[member].skip_reason = outcome.detail;
-      if (outcome.is_temporary) has_temporary_skips_ = true;
+      confirmed[member].is_skip_temporary = outcome.is_temporary;
     }
     approvals_ = approvals_.with_confirmation(std::move(confirmed));
     return Step::kNext;
@@ -378,7 +378,6 @@ class Review {
   const StoreKeeps& store_keeps_;
   bool has_explained_keep_ = false;
   bool asks_about_groups_;
-  bool has_temporary_skips_ = false;
 };
 
 }  // namespace
@@ -394,9 +393,9 @@ bool confirm_without_daemon(const std::string& risk) {
   return matches_answer(ask("Continue without a daemon? [y]es, [n]o: "), "yes");
 }
 
-Result<Confirmation> review_and_confirm(const PlanFile& file, const plan::Approvals& given, Preview& preview,
-                                        PromptMode questions, const BookieCallbacks& bookies, ShownRisks& risks,
-                                        const StoreKeeps& store_keeps) {
+Result<plan::Approvals> review_and_confirm(const PlanFile& file, const plan::Approvals& given, Preview& preview,
+                                           PromptMode questions, const BookieCallbacks& bookies, ShownRisks& risks,
+                                           const StoreKeeps& store_keeps) {
   return Review(file, given, preview, questions, bookies, risks, store_keeps).run();
 }
 

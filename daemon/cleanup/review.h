@@ -26,18 +26,12 @@ struct BookieCallbacks {
 // Stores the keeps of the answer `keep`. An error ends the review.
 using StoreKeeps = std::function<Result<void>(const plan::Removals& members)>;
 
-// What remains after a confirmation.
-struct Confirmation {
-  plan::Approvals approvals;
-  bool has_temporary_skips = false;  // an approved subscription was shown as skipped, but a later run may remove it
-};
-
-// Asks the user, on standard error, to confirm the approved removals and their effects on the bookies. Returns kConfig
-// if the user does not confirm. With kEachGroup, first asks about each group that has no answer in `given`. The answer
-// `keep` calls `store_keeps`. Adds the risks that the user has accepted to `risks`.
-Result<Confirmation> review_and_confirm(const PlanFile& file, const plan::Approvals& given, Preview& preview,
-                                        PromptMode questions, const BookieCallbacks& bookies, ShownRisks& risks,
-                                        const StoreKeeps& store_keeps);
+// Asks the user, on standard error, to confirm the approved removals and their effects on the bookies. Returns the
+// confirmed approvals, or kConfig if the user does not confirm. With kEachGroup, first asks about each group that has
+// no answer in `given`. The answer `keep` calls `store_keeps`. Adds the risks that the user has accepted to `risks`.
+Result<plan::Approvals> review_and_confirm(const PlanFile& file, const plan::Approvals& given, Preview& preview,
+                                           PromptMode questions, const BookieCallbacks& bookies, ShownRisks& risks,
+                                           const StoreKeeps& store_keeps);
 
 // Shows a warning that was not known at the confirmation, and returns true if the user still wants to remove the
 // approved subscriptions of `topic`.

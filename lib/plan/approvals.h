@@ -19,6 +19,7 @@ struct Confirmed {
   bool is_uninspected = false;  // it warned that the messages could not be inspected
   // Why it showed the member as skipped. The member then stays, even if it passes the checks later.
   std::optional<std::string> skip_reason = {};
+  bool is_skip_temporary = false;  // a later run may remove the member
 };
 
 // An immutable value, which starts with nothing approved. It knows members by their address, so the plan must outlive

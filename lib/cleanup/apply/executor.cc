@@ -564,8 +564,11 @@ void process_topic(ExecutionState& run, ClusterReader& cluster, const plan::Remo
 plan::Removals skip_as_confirmed(ExecutionState& run, const plan::Removals& removals) {
   plan::Removals others;
   for (const plan::PlannedRemoval* removal : removals) {
-    if (const std::optional<std::string> reason = run.approvals.confirmed(*removal).skip_reason) {
-      run.report(*removal, run.audit_not_removed(*removal, {Outcome::kSkipped, *reason}));
+    const plan::Confirmed shown = run.approvals.confirmed(*removal);
+    if (shown.skip_reason) {
+      const Outcome skip{
+          .kind = Outcome::kSkipped, .detail = *shown.skip_reason, .is_temporary = shown.is_skip_temporary};
+      run.report(*removal, run.audit_not_removed(*removal, skip));
     } else {
       others.push_back(removal);
     }

@@ -272,8 +272,11 @@ TEST_CASE("a subscription that has disappeared counts as removed only if the req
 TEST_CASE("a skip that the confirmation showed is counted and logged, although the checks would pass") {
   Run run;
   run.add_leaks({"a"});
-  run.confirmed[&run.members()[0]].skip_reason = "1 consumer is connected";
-  CHECK(run.apply().skipped == 1);
+  const bool is_temporary = GENERATE(false, true);
+  run.confirmed[&run.members()[0]] = {.skip_reason = "1 consumer is connected", .is_skip_temporary = is_temporary};
+  const ExecuteSummary summary = run.apply();
+  CHECK(summary.skipped == 1);
+  CHECK(summary.skipped_temporarily == (is_temporary ? 1 : 0));
   CHECK(run.audit_events() == Names{"skipped"});
 }
 
