@@ -396,7 +396,8 @@ class Cleanup {
       if ((needs_attention && !was_shown) || arguments_.verbose) print_line(outcome_line(removal, outcome, stage()));
       if (is_checked(&removal)) progress.advance();
     };
-    return cleanup::execute(plan_, approvals_, removals, cluster_, options);
+    cleanup::Namesakes namesakes(plan_);
+    return cleanup::execute(plan_, approvals_, removals, cluster_, options, namesakes);
   }
 
   void wait_for_ledger_deletion(cleanup::StorageMeter& storage, Duration wait) {

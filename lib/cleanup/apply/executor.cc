@@ -608,12 +608,6 @@ std::vector<plan::Removals> removals_by_topic(const plan::Removals& removals, co
 }
 
 ExecuteSummary execute(const plan::Plan& plan, const plan::Approvals& approvals, const plan::Removals& removals,
-                       ClusterReader& cluster, const ExecuteOptions& options) {
-  Namesakes namesakes(plan);
-  return execute(plan, approvals, removals, cluster, options, namesakes);
-}
-
-ExecuteSummary execute(const plan::Plan& plan, const plan::Approvals& approvals, const plan::Removals& removals,
                        ClusterReader& cluster, const ExecuteOptions& options, Namesakes& namesakes) {
   ExecutionState run{plan, approvals, options, cluster, namesakes};
   if (!run.is_dry_run()) cluster.record_question();  // The confirmation has just ended.

@@ -87,9 +87,7 @@ std::vector<plan::Removals> removals_by_topic(const plan::Removals& removals, co
 // Freshness. The removals between two reads of a topic are a batch. A scalable topic is read before each
 // removal. Call `cluster.connect()` first. Stops early on an interrupt, if the history or the audit log is
 // unusable, or if the cluster keeps failing or denies a removal.
-ExecuteSummary execute(const plan::Plan& plan, const plan::Approvals& approvals, const plan::Removals& removals,
-                       ClusterReader& cluster, const ExecuteOptions& options);
-// Like the above, but shares `namesakes` between several dry runs of one plan, so that each is read only once.
+// Several dry runs of one plan can share `namesakes`, so that each is read only once.
 ExecuteSummary execute(const plan::Plan& plan, const plan::Approvals& approvals, const plan::Removals& removals,
                        ClusterReader& cluster, const ExecuteOptions& options, Namesakes& namesakes);
 

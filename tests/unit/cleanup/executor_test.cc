@@ -77,7 +77,8 @@ struct Run {
 
   ExecuteSummary dry_run() {
     REQUIRE(reader.connect(plan, rules.namespaces).has_value());
-    return execute(plan, approvals(), plan.removals(), reader, options);
+    Namesakes namesakes(plan);
+    return execute(plan, approvals(), plan.removals(), reader, options, namesakes);
   }
 
   ExecuteSummary apply() {
@@ -344,7 +345,8 @@ TEST_CASE("the use of a subscription keeps its name on all topics of the namespa
 TEST_CASE("a namesake that is not part of the run is read too") {
   Job job;
   job.topic("refunds")["close"].consumers = 1;
-  CHECK(execute(job.plan, job.approvals(), {&job.members().front()}, job.reader, job.options).skipped == 1);
+  Namesakes namesakes(job.plan);
+  CHECK(execute(job.plan, job.approvals(), {&job.members().front()}, job.reader, job.options, namesakes).skipped == 1);
   CHECK(job.outcomes.at("close").detail == "the same name may be in use on acme/shop/refunds: 1 consumer is connected");
 }
 
