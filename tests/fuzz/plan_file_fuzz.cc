@@ -4,7 +4,7 @@
 #include "fuzz/fuzz.h"
 #include "plan/plan_formats.h"
 
-namespace cleanup = tidemark::cleanup;
+namespace plan = tidemark::plan;
 using tidemark::fuzz::require;
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
