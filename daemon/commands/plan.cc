@@ -317,9 +317,6 @@ int run(const PlanArguments& command) {
   const config::Settings& settings = sources ? sources->settings().all : given->all;
   options->abandoned_after = settings.detect.abandoned_after;
   options->overrides = settings.detect.overrides;
-  auto origins = detector::OriginPatterns::compile(monitor::thresholds_from_settings(settings).origins);
-  if (!origins) return fail(origins.error());
-  options->origins = std::move(*origins);
   auto input = sources ? scan_cluster(*sources, filter) : replay_recording(command, settings, filter);
   if (!input) return recorded ? report_replay_error(input.error()) : fail(input.error());
   if (!input->snapshot->untracked.is_empty()) {
@@ -349,12 +346,12 @@ int run(const PlanArguments& command) {
   auto missed = incomplete_plan_notes(*input);
   if (options->has_unchecked_tenants) missed.emplace_back(cleanup::kUncheckedTenantsNote);
   if (sources) std::ranges::move(scope_notes(*sources, plan, *input->evaluation), std::back_inserter(missed));
-  plan.notes.insert(plan.notes.end(), missed.begin(), missed.end());
+  plan.notes.comments.insert(plan.notes.comments.end(), missed.begin(), missed.end());
   for (std::string& note : unknown_owner_notes(selection.owners, *input->evaluation)) missed.push_back(std::move(note));
   const auto listing = make_listing(*input->evaluation, selection);
   const results::Evaluation& listed = listing ? *listing : *input->evaluation;
   const std::string wait_note = selection.has_names() ? "" : plan::reconnect_wait_note(*input->snapshot, listed);
-  if (!wait_note.empty()) plan.notes.push_back(wait_note);
+  if (!wait_note.empty()) plan.notes.comments.push_back(wait_note);
   if (const auto& outage = input->evaluation->outage)
     missed.push_back(fmt::format("{} First, {}.", outage->cause, outage->remedy));
   const std::string notes =

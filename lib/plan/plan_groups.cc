@@ -8,7 +8,9 @@
 #include <set>
 #include <utility>
 
+#include "base/lookup.h"
 #include "base/units.h"
+#include "detector/naming/connected_members.h"
 #include "detector/naming/naming.h"
 #include "detector/naming/origin.h"
 #include "model/name_glob.h"
@@ -19,37 +21,38 @@ namespace tidemark::plan {
 
 EvidenceStrength evidence_strength_of(const PlannedRemoval& removal) {
   if (removal.may_be_in_use) return EvidenceStrength::kMayBeInUse;
-  const model::State state = model::parse_state_name(removal.state).value_or(model::State::kUnknown);
-  if (is_abandoned_or_unused(state)) return EvidenceStrength::kInactive;
-  return state == model::State::kSuspect ? EvidenceStrength::kSuspect : EvidenceStrength::kSelectedByName;
+  if (is_abandoned_or_unused(removal.state)) return EvidenceStrength::kInactive;
+  return removal.state == model::State::kSuspect ? EvidenceStrength::kSuspect : EvidenceStrength::kSelectedByName;
+}
+
+ApprovalKey ApprovalKey::of(const PlannedRemoval& removal) {
+  const std::string ns(model::namespace_of(removal.topic));
+  if (removal.has_delayed_messages) return {ns, removal.subscription, evidence_strength_of(removal), removal.topic};
+  return {ns, removal.group, evidence_strength_of(removal)};
 }
 
 namespace {
-
-// Returns the key by which removals are grouped. That is the name pattern for those with the `strongest` evidence among
-// their namesakes, and a unique key for a subscription with delayed messages. NUL is a safe separator, because
-// are_names_safe_in_url() rejects names that contain it.
-std::string group_key(const PlannedRemoval& removal, EvidenceStrength strongest) {
-  if (removal.has_delayed_messages) return removal.topic + '\0' + removal.subscription;
-  const EvidenceStrength own = evidence_strength_of(removal);
-  return own == strongest ? removal.group : '\0' + std::to_string(static_cast<int>(own)) + removal.group;
-}
 
 // Groups `removals` and sorts the groups by size. The sizes take into account that subscriptions outside the plan may
 // pin the same ledgers.
 std::vector<std::pair<results::Group, std::vector<PlannedRemoval>>> group_and_sort_by_size(
     std::deque<PlannedRemoval> removals, const results::Evaluation& evaluation) {
-  std::map<std::pair<std::string, std::string>, std::string> keys;                      // by topic and subscription
-  std::map<std::pair<std::string, std::string>, std::vector<PlannedRemoval>> members;   // by namespace and key
-  std::map<std::pair<std::string, std::string>, std::set<EvidenceStrength>> strengths;  // by namespace and pattern
-  for (const auto& removal : removals)
-    strengths[{std::string(model::namespace_of(removal.topic)), removal.group}].insert(evidence_strength_of(removal));
+  using Names = std::pair<std::string, std::string>;
+  std::map<ApprovalKey, std::vector<PlannedRemoval>> by_key;
+  std::map<Names, std::set<EvidenceStrength>> strengths;  // by namespace and pattern
   for (; !removals.empty(); removals.pop_front()) {
-    PlannedRemoval& removal = removals.front();
-    const std::string ns(model::namespace_of(removal.topic));
-    const auto& key = keys[{removal.topic, removal.subscription}] =
-        group_key(removal, *strengths.at({ns, removal.group}).begin());
-    members[{ns, key}].push_back(std::move(removal));
+    const ApprovalKey key = ApprovalKey::of(removals.front());
+    strengths[{key.ns, removals.front().group}].insert(key.evidence);
+    by_key[key].push_back(std::move(removals.front()));
+  }
+  // The ranking counts a pattern's unlisted members with its strongest part. Each other part gets a unique label.
+  std::map<Names, std::string> keys;                     // the labels, by topic and subscription
+  std::map<Names, std::vector<PlannedRemoval>> members;  // by namespace and label
+  for (auto& [key, of_key] : by_key) {
+    const bool is_strongest = key.topic.empty() && key.evidence == *strengths.at({key.ns, key.name}).begin();
+    const std::string label = is_strongest ? key.name : '\0' + std::to_string(members.size());
+    for (const PlannedRemoval& member : of_key) keys[{member.topic, member.subscription}] = label;
+    members[{key.ns, label}] = std::move(of_key);
   }
   const auto find = [&](const results::Subscription& one) {
     return keys.find({std::string(results::topic_of(one)), std::string(one.cursor)});
@@ -67,50 +70,21 @@ std::vector<std::pair<results::Group, std::vector<PlannedRemoval>>> group_and_so
   return ranked;
 }
 
-// The subscriptions that have a consumer. Each namespace is read when it is first needed.
-class ConnectedSubscriptions {
- public:
-  ConnectedSubscriptions(const results::Evaluation& evaluation, const detector::OriginPatterns& origins)
-      : evaluation_(evaluation), origins_(origins) {}
-
-  // Sets `connected` and `connected_lookalikes` of the group.
-  void describe(PlannedGroup& group) {
-    const std::string& pattern = group.members.front().group;
-    Namespace& ns = read_namespace(group.ns);
-    group.connected = ns.count_by_group[pattern];
-    std::set<std::string_view> topics;
-    for (const PlannedRemoval& member : group.members) topics.insert(member.topic);
-    for (const std::string_view topic : topics) {
-      for (const auto& [name, own_group] : ns.by_topic[topic]) {
-        if (own_group != pattern && model::fits_group_name(pattern, name)) group.connected_lookalikes.emplace(name);
+// Sets `connected` and `connected_lookalikes` of the group.
+void add_connected(detector::ConnectedMembers& connected, PlannedGroup& group) {
+  const std::string& pattern = group.members.front().group;
+  if (const auto* names = find_value(connected.last_seen_in(group.ns), pattern)) group.connected = names->size();
+  std::set<std::string_view> topics;
+  for (const PlannedRemoval& member : group.members) topics.insert(member.topic);
+  for (const std::string_view topic : topics) {
+    for (const auto& [own_group, names] : connected.last_seen_in(topic)) {
+      if (own_group == pattern) continue;
+      for (const std::string_view name : names) {
+        if (model::fits_group_name(pattern, name)) group.connected_lookalikes.emplace(name);
       }
     }
   }
-
- private:
-  struct Namespace {
-    std::map<std::string, std::size_t> count_by_group;
-    std::map<std::string_view, std::vector<std::pair<std::string_view, std::string>>> by_topic;  // names and groups
-  };
-
-  Namespace& read_namespace(const std::string& name) {
-    const auto [entry, is_new] = namespaces_.try_emplace(name);
-    Namespace& ns = entry->second;
-    if (!is_new) return ns;
-    evaluation_.for_each_subscription({.ns = name}, [&](const results::Subscription& one) {
-      if (one.consumers.value_or(0) == 0) return;
-      // To save time, the evaluation does not match the names on a healthy topic.
-      std::string group = one.group.empty() ? origins_.infer_origin(one.cursor, one.topic).group : one.group;
-      ++ns.count_by_group[group];
-      ns.by_topic[results::topic_of(one)].emplace_back(one.cursor, std::move(group));
-    });
-    return ns;
-  }
-
-  const results::Evaluation& evaluation_;
-  const detector::OriginPatterns& origins_;
-  std::map<std::string, Namespace> namespaces_;
-};
+}
 
 PlannedGroup make_planned_group(const results::Group& found, std::vector<PlannedRemoval> members) {
   PlannedGroup group;
@@ -127,9 +101,9 @@ PlannedGroup make_planned_group(const results::Group& found, std::vector<Planned
   group.prevention = detector::prevention_advice_for(found.worst);
   TimeMs seen_ms = 0;
   for (const auto& member : members) {
-    if (!member.last_consumer || member.last_consumer->seen_ms < seen_ms) continue;
-    seen_ms = member.last_consumer->seen_ms;
-    group.last_consumer = to_string(*member.last_consumer) + ", seen " + format_iso8601(seen_ms);
+    if (!member.notes.last_consumer || member.notes.last_consumer->seen_ms < seen_ms) continue;
+    seen_ms = member.notes.last_consumer->seen_ms;
+    group.last_consumer = to_string(*member.notes.last_consumer) + ", seen " + format_iso8601(seen_ms);
   }
   group.owner = describe_owners(members);
   group.members = std::move(members);
@@ -155,13 +129,12 @@ std::deque<PlannedRemoval> without_small_groups(std::deque<PlannedRemoval> remov
   return large;
 }
 
-std::vector<PlannedGroup> group_removals(std::deque<PlannedRemoval> removals, const results::Evaluation& evaluation,
-                                         const PlanOptions& options) {
-  ConnectedSubscriptions connected(evaluation, options.origins);
+std::vector<PlannedGroup> group_removals(std::deque<PlannedRemoval> removals, const results::Evaluation& evaluation) {
+  detector::ConnectedMembers connected(evaluation);
   std::vector<PlannedGroup> groups;
   for (auto& [found, members] : group_and_sort_by_size(std::move(removals), evaluation)) {
     auto& group = groups.emplace_back(make_planned_group(found, std::move(members)));
-    connected.describe(group);
+    add_connected(connected, group);
     if (found.worst.group_basis == model::GroupBasis::kComparison) {
       group.risks.emplace_back(
           "The members are grouped because they were used one after another. Check the list for a name that a person "
@@ -181,17 +154,13 @@ std::vector<PlannedGroup> group_removals(std::deque<PlannedRemoval> removals, co
   return groups;
 }
 
-std::vector<PlannedGroup> split_by_evidence(PlannedGroup group) {
-  std::vector<PlannedGroup> parts;
-  if (std::ranges::adjacent_find(group.members, std::not_equal_to{}, evidence_strength_of) == group.members.end()) {
-    if (!group.members.empty()) parts.push_back(std::move(group));
-    return parts;
-  }
-  std::map<EvidenceStrength, std::vector<PlannedRemoval>> members;
+std::vector<PlannedGroup> split_by_approval_key(PlannedGroup group) {
+  std::map<ApprovalKey, std::vector<PlannedRemoval>> members;
   for (PlannedRemoval& member : std::exchange(group.members, {}))
-    members[evidence_strength_of(member)].push_back(std::move(member));
+    members[ApprovalKey::of(member)].push_back(std::move(member));
+  std::vector<PlannedGroup> parts;
   parts.reserve(members.size());
-  for (auto& [strength, of_part] : members) parts.emplace_back(group).members = std::move(of_part);
+  for (auto& [key, of_part] : members) parts.emplace_back(group).members = std::move(of_part);
   return parts;
 }
 
@@ -203,12 +172,14 @@ bool may_have_lookalikes(const PlannedGroup& group) {
   });
 }
 
-void collect_risks(PlannedGroup& group) {
-  std::map<std::string, std::size_t> risks;
+void describe_risks(PlannedGroup& group) {
+  std::map<Warning, std::size_t> counts;
   for (const auto& member : group.members) {
-    for (const auto& risk : member.risks) ++risks[risk];
-    for (const auto& warning : member.warnings)
-      group.warnings.insert(fmt::format("{}: {}", model::without_domain(member.topic), warning));
+    for (const Warning& warning : member.notes.warnings) ++counts[warning];
+  }
+  std::map<std::string, std::size_t> risks;  // in the order of the display
+  for (const auto& [warning, count] : counts) {
+    if (!is_shown_with_topic(warning.risk)) risks[warning.sentence()] += count;
   }
   for (const auto& [risk, count] : risks) {
     const auto total = group.members.size();
@@ -235,7 +206,7 @@ std::string describe_group_members(std::span<const PlannedRemoval> members) {
   std::map<std::string_view, std::size_t> by_state;
   std::set<std::string_view> topics;
   for (const auto& member : members) {
-    ++by_state[member.state];
+    ++by_state[model::name_of(member.state)];
     topics.insert(model::without_domain(member.topic));
   }
   std::vector<std::string> counts;

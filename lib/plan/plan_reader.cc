@@ -153,10 +153,10 @@ PlannedCursor read_cursor(YamlMapReader& fields) {
   return cursor;
 }
 
-Cautions read_cautions(std::span<const YamlValue> list) {
-  Cautions cautions;
+Risks read_cautions(std::span<const YamlValue> list) {
+  Risks cautions;
   for (const YamlValue& entry : list) {
-    const std::optional<Caution> caution = parse_caution(entry.text);
+    const std::optional<Risk> caution = parse_caution(entry.text);
     if (!caution) reject(entry, "unknown caution '" + entry.text + "'");
     cautions.insert(*caution);
   }
@@ -179,7 +179,7 @@ PlannedRemoval read_removal(const YamlValue& node) {
   removal.subscription = fields.required("subscription", parse_utf8_text);
   removal.group = fields.optional("group", parse_utf8_text).value_or(removal.subscription);
   removal.owner = fields.optional("owner", parse_utf8_text).value_or("");
-  removal.state = fields.required("state", parse_utf8_text);
+  removal.state = model::parse_state_name(fields.required("state", parse_utf8_text)).value_or(model::State::kUnknown);
   removal.may_be_in_use = fields.optional("may_be_in_use", config::Flag::parse).value_or(false);
   removal.abandoned_after = fields.optional("abandoned_after", parse_duration);
   removal.inactive_since_ms = fields.required("inactive_since", parse_plan_timestamp);
@@ -224,7 +224,7 @@ PlannedGroup read_group(const YamlValue& node, RemovalsReadAhead& removals, std:
   PlannedGroup group;
   group.name = fields.required("group", parse_utf8_text);
   group.ns = fields.required("namespace", parse_utf8_text);
-  const bool is_approved = fields.required("approved", config::Flag::parse);
+  group.approved = fields.required("approved", config::Flag::parse);
   const auto pattern = fields.optional("pattern", parse_utf8_text).value_or(group.name);
   const bool has_delayed_messages = fields.optional("delayed_messages", config::Flag::parse).value_or(false);
   group.not_listed = static_cast<std::size_t>(fields.optional("idle_not_listed", parse_non_negative_count).value_or(0));
@@ -259,7 +259,6 @@ PlannedGroup read_group(const YamlValue& node, RemovalsReadAhead& removals, std:
     cursors.push_back(std::move(removal.cursors.front()));
     if (removal.kept) group.members[found->second].kept = true;  // keeping one partition keeps all
   }
-  group.set_answer(is_approved ? Answer::kApproved : Answer::kNone);
   if (has_delayed_messages && group.members.size() > 1)
     reject(node, "a subscription with delayed messages needs a block of its own");
   fields.reject_unread_keys({"evidence", "frees_bytes", "warnings", "main_cause"});
@@ -321,7 +320,7 @@ Plan read_plan(const YamlValue& document, RemovalsReadAhead& removals) {
   if (!fields.has("remove")) reject(document, "'remove' is missing");
   std::set<SubscriptionKey> seen;
   for (const auto& entry : fields.list("remove")) {
-    std::ranges::move(split_by_evidence(read_group(entry, removals, seen)), std::back_inserter(plan.groups));
+    std::ranges::move(split_by_approval_key(read_group(entry, removals, seen)), std::back_inserter(plan.groups));
   }
   std::vector<KeptEntry> kept;
   for (const auto& entry : fields.list("kept")) kept.push_back(read_kept_entry(entry));

@@ -15,7 +15,7 @@
 #include "cleanup/apply/rules.h"
 #include "cleanup/apply/storage_meter.h"
 #include "cleanup/guard.h"
-#include "plan/plan.h"
+#include "plan/approvals.h"
 
 namespace tidemark::cleanup {
 
@@ -28,7 +28,7 @@ struct WriteAccess {
   GuardResults bookies = {GuardResult()};  // whether removing subscriptions is safe for the bookies
   // Asks a person whether to remove subscriptions from `topic` despite `warning`, which the confirmation did not show.
   // Empty if the cleanup is not interactive.
-  std::function<bool(const std::string& topic, const std::string& warning)> confirm = {};
+  std::function<bool(const std::string& topic, const plan::Warning& warning)> confirm = {};
 };
 
 // What happened to one subscription. In a dry run, kRemoved means that it would be removed. The text is not escaped.
@@ -36,11 +36,11 @@ struct Outcome {
   enum Kind { kRemoved, kSkipped, kGone, kFailed, kUnapproved } kind;
   // Why the removal was skipped or failed, or a note on the checks. May be empty.
   std::string detail = {};
-  std::set<std::string> warnings = {};
+  plan::Warnings warnings = {};
   model::FreedStorage frees = {};   // what this removal frees after the earlier ones from the same topic
   bool is_partly_checked = false;   // a dry run read only the metadata of a partition, to avoid loading it
   bool is_uninspected = false;      // the messages could not be inspected, and no other guard objects
-  plan::Cautions cautions = {};     // those that apply to a removal that has passed the checks
+  plan::Risks cautions = {};        // those that apply to a removal that has passed the checks
   bool has_unseen_caution = false;  // the approval does not cover a caution, and no other guard objects
   bool is_temporary = false;        // it was skipped, but the same command may succeed later
 
@@ -80,17 +80,15 @@ struct ExecuteSummary {
 };
 
 // Splits the removals by topic, in the order in which the topics first appear. A topic's approved removals come first.
-std::vector<plan::Removals> removals_by_topic(const plan::Removals& removals);
+std::vector<plan::Removals> removals_by_topic(const plan::Removals& removals, const plan::Approvals& approvals);
 
 // Repeats the safety checks for each of `removals`, deletes the subscription if it is approved, and reports the
 // outcome. First reads their namesakes. Before a DELETE, reads each input again that is no longer fresh; see
 // Freshness. The removals between two reads of a topic are a batch. A scalable topic is read before each
 // removal. Call `cluster.connect()` first. Stops early on an interrupt, if the history or the audit log is
 // unusable, or if the cluster keeps failing or denies a removal.
-ExecuteSummary execute(const plan::Plan& plan, const plan::Removals& removals, ClusterReader& cluster,
-                       const ExecuteOptions& options);
-// Like the above, but shares `namesakes` between several dry runs of one plan, so that each is read only once.
-ExecuteSummary execute(const plan::Plan& plan, const plan::Removals& removals, ClusterReader& cluster,
-                       const ExecuteOptions& options, Namesakes& namesakes);
+// Several dry runs of one plan can share `namesakes`, so that each is read only once.
+ExecuteSummary execute(const plan::Plan& plan, const plan::Approvals& approvals, const plan::Removals& removals,
+                       ClusterReader& cluster, const ExecuteOptions& options, Namesakes& namesakes);
 
 }  // namespace tidemark::cleanup
