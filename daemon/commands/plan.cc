@@ -315,7 +315,6 @@ int run(const PlanArguments& command) {
     sources.emplace(std::move(*found));
   }
   const config::Settings& settings = sources ? sources->settings().all : given->all;
-  options->abandoned_after = settings.detect.abandoned_after;
   options->overrides = settings.detect.overrides;
   auto input = sources ? scan_cluster(*sources, filter) : replay_recording(command, settings, filter);
   if (!input) return recorded ? report_replay_error(input.error()) : fail(input.error());

@@ -170,14 +170,10 @@ using TopicLookups = std::map<std::string, std::string, std::less<>>;
 
 struct PlanOptions {
   PlanSource source;
-  // The protections that the user has waived with --include.
+  // These three are passed to the planner; see Request.
   model::ProtectionSet include;
-  // A name or glob in the selection does not select a subscription that may be in use: one whose state is `ok` on any
-  // partition, that is a job between two runs, whose idle time detect.overrides allows, or that was used within the
-  // last hour (or within `abandoned_after`, if shorter). For the exception, see model::Selection::singles_out().
   model::Selection selection;
-  bool skips_in_use = false;  // true with --skip-in-use, which makes an exact name as careful as a glob
-  Duration abandoned_after = config::Detect{}.abandoned_after;
+  bool skips_in_use = false;
   config::Overrides overrides;
   std::int64_t min_bytes = 0;  // groups that free fewer bytes are left out of the plan
   TopicLookups lookups;
@@ -192,8 +188,7 @@ struct PlanOptions {
 // Returns an empty string if it waits for none.
 std::string reconnect_wait_note(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
 
-// Builds a plan in which nothing is approved yet. Unless the selection has names, it lists the inactive subscriptions
-// (see model::is_plannable()) that pass the safety checks.
+// Builds a plan in which nothing is approved yet. It lists what decide() lists, unless a lookup or `min_bytes` objects.
 Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const PlanOptions& options);
 
 }  // namespace tidemark::plan

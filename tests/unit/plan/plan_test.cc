@@ -68,6 +68,7 @@ struct Cluster {
   plan::Plan plan() const {
     auto evaluation = testing::build_evaluation(verdicts, snapshot);
     evaluation.findings = findings;
+    evaluation.abandoned_after = config::Detect{}.abandoned_after;
     return plan::make_plan(snapshot.with_marks(), evaluation, options);
   }
 };
