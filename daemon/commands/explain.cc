@@ -17,7 +17,6 @@
 #include "daemon/commands/commands.h"
 #include "detector/naming/connected_members.h"
 #include "model/name_glob.h"
-#include "monitor/from_settings.h"
 #include "report/explanation.h"
 #include "report/text/display_text.h"
 #include "report/text/table_layout.h"
@@ -79,12 +78,10 @@ struct ConnectedGroup {
 };
 
 // Returns the groups with a member that matches `glob`, and that has a consumer or may have one.
-std::map<std::string, ConnectedGroup> connected_groups(const results::Evaluation& evaluation, const std::string& glob,
-                                                       const detector::OriginPatterns& origins) {
+std::map<std::string, ConnectedGroup> connected_groups(const results::Evaluation& evaluation, const std::string& glob) {
   std::map<std::string, ConnectedGroup> groups;
-  evaluation.for_each_subscription({}, [&](const results::Subscription& one) {
-    if (one.kind != model::CursorKind::kSubscription || one.connection == model::Connection::kIdle) return;
-    const results::Subscription member = detector::with_group(one, origins);
+  evaluation.for_each_subscription({}, [&](const results::Subscription& member) {
+    if (member.kind != model::CursorKind::kSubscription || member.connection == model::Connection::kIdle) return;
     if (!model::glob_matches(glob, member.cursor, member.group)) return;
     groups.try_emplace(member.group, member).first->second.topics.insert(results::topic_of(member));
   });
@@ -92,10 +89,9 @@ std::map<std::string, ConnectedGroup> connected_groups(const results::Evaluation
 }
 
 // Explains the groups that match `glob`. Returns false if there is none.
-bool explain_groups(const advice::Situation& situation, const std::string& glob,
-                    const detector::OriginPatterns& origins) {
-  std::map<std::string, ConnectedGroup> in_use = connected_groups(situation.evaluation, glob, origins);
-  detector::ConnectedMembers connected(situation.evaluation, origins);
+bool explain_groups(const advice::Situation& situation, const std::string& glob) {
+  std::map<std::string, ConnectedGroup> in_use = connected_groups(situation.evaluation, glob);
+  detector::ConnectedMembers connected(situation.evaluation);
   bool is_first = true;
   const auto print = [&](const results::Subscription& member, std::string_view name, const report::Explanation& text) {
     if (!std::exchange(is_first, false)) std::cout << "\n";
@@ -157,14 +153,11 @@ int run(const ExplainArguments& arguments) {
   if (const auto migrated = model::to_scalable_topic_name(topic); !found && result->evaluation->find_topic(migrated))
     found = find_by_real_or_printed_name(*result->evaluation, migrated, arguments.subscription);
   for (const auto& line : result->snapshot->missing_data_notes) print_note(line);
-  const auto origins =
-      detector::OriginPatterns::compile(monitor::thresholds_from_settings(sources->settings().all).origins);
-  if (!origins) return fail(origins.error());
   const advice::Situation situation{*result->snapshot, *result->evaluation, arguments.invocation};
   if (found) {
     print_explanation(found->state, found->partitions.count > 1 ? results::topic_of(*found) : found->topic,
-                      found->cursor, report::explain(situation, detector::with_group(*found, *origins)));
-  } else if (!explain_groups(situation, arguments.subscription, *origins)) {
+                      found->cursor, report::explain(situation, *found));
+  } else if (!explain_groups(situation, arguments.subscription)) {
     const std::string ns = place->namespaces.empty() ? "" : *place->namespaces.begin();
     const auto no_match = fmt::format(
         "no leftover in {} matches '{}', and no connected consumer has such a generated name; list the "

@@ -41,11 +41,8 @@ struct Thresholds : config::Detect {
   }
   Duration week() const { return 7 * day(); }
 
-  // True if an override, owner or silence needs the group of every subscription.
-  bool selects_by_group() const {
-    const auto has_group = [](const auto& rule) { return !rule.selector.group.empty(); };
-    return std::ranges::any_of(overrides, has_group) || std::ranges::any_of(owners, has_group) ||
-           std::ranges::any_of(silences, has_group);
+  bool has_overrides_of_groups() const {
+    return std::ranges::any_of(overrides, [](const auto& rule) { return !rule.selector.group.empty(); });
   }
 
   std::vector<OriginPattern> origins;

@@ -238,7 +238,7 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
   for (const auto& cursor : cursors_) classify(cursor, result_.cursors.emplace_back());
   groups_ =
       assign_learned_groups(cursors_, patterns_.origins, topic_history.topic_level.learned_groups, result_.cursors);
-  if (selects_by_group_) apply_overrides_of_groups(topic_history.topic_level);
+  if (has_overrides_of_groups_) apply_overrides_of_groups(topic_history.topic_level);
   for (std::size_t i = 0; i < cursors_.size(); ++i) {
     unmuted_severities_.push_back(result_.cursors[i].severity);
     annotate(cursors_[i], result_.cursors[i]);
@@ -353,9 +353,6 @@ void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verd
   // Most subscriptions are healthy and connected. A copy of their consumers in the results would cost too much memory.
   if (last_known_state(verdict) != State::kOk || verdict.consumers == 0)
     verdict.last_consumer = c.history.consumers.last();
-  // To save time, the name of a healthy cursor with a consumer is not matched.
-  const bool needs_group = verdict.state != State::kOk || selects_by_group_;
-  if (!needs_group && !matters_for_expiration(verdict, read_annotations(c.cursor, &c.history))) return;
   NameOrigin origin = c.is_subscription() ? patterns_.origins.infer_origin(c.cursor.name, topic_->name)
                                           : patterns_.origins.infer_origin(c.cursor.name);
   verdict.origin = origin.origin;
@@ -376,17 +373,20 @@ void TopicEvaluator::apply_overrides_of_groups(const history::TopicHistory& topi
   }
 }
 
-// Adds to `verdict` the subscription's owner and any matching silence. To save time, the rules are not matched for a
-// healthy cursor that has a consumer.
+std::optional<std::string> TopicEvaluator::find_owner(const history::SubscriptionAnnotations& annotations,
+                                                      std::string_view cursor, std::string_view group,
+                                                      const history::CursorHistory& history) const {
+  if (!annotations.owner.empty()) return annotations.owner;
+  return patterns_.owners.find_owner_by_pattern(topic_->name, cursor, group, history.consumers.last().get());
+}
+
+// Adds to `verdict` the subscription's owner, and any silence that has a finding to mute or an expiration to prevent.
 void TopicEvaluator::annotate(const CursorContext& c, model::CursorVerdict& verdict) const {
   const history::SubscriptionAnnotations annotations = read_annotations(c.cursor, &c.history);
-  if (!annotations.owner.empty()) verdict.owner = annotations.owner;
+  const std::string& name = c.cursor.name;
+  verdict.owner = find_owner(annotations, name, verdict.group, c.history);
   const bool needs_attention = verdict.state != State::kOk && is_notable(verdict);
   if (!needs_attention && !matters_for_expiration(verdict, annotations)) return;
-  const std::string& name = c.cursor.name;
-  if (!verdict.owner)
-    verdict.owner =
-        patterns_.owners.find_owner_by_pattern(topic_->name, name, verdict.group, verdict.last_consumer.get());
   const model::SelectionSubject subject{topic_->name, name, verdict.group};
   KeepStatus keep =
       patterns_.silences.find_keep({annotations.keep_reason, annotations.namespace_keep}, subject, snapshot_.at_ms);
@@ -403,12 +403,9 @@ void TopicEvaluator::annotate(const history::Topic& topic_history, model::Findin
   const auto* cursor = model::find_cursor(*topic_, name);
   const auto* history = topic_history.find(name);
   const auto annotations = read_annotations(cursor != nullptr ? *cursor : kNoCursor, history);
-  const auto consumer = history != nullptr ? history->consumers.last() : nullptr;
   const model::CursorVerdict* verdict = cursor != nullptr ? result_.find(name) : nullptr;
   const std::string_view group = verdict != nullptr ? verdict->group : std::string_view();
-  auto owner = annotations.owner.empty()
-                   ? patterns_.owners.find_owner_by_pattern(topic_->name, name, group, consumer.get())
-                   : annotations.owner;
+  const auto owner = find_owner(annotations, name, group, history != nullptr ? *history : kNoHistory);
   finding.owner = owner.value_or("");
   finding.details.add_if_known("owner", owner);
   const auto protection = verdict != nullptr ? verdict->protection : model::Protection::kNone;
@@ -441,18 +438,14 @@ void TopicEvaluator::fill_protections() {
 }
 
 void TopicEvaluator::assign_storage_to_teams() {
-  const auto by_pattern = [&](std::string_view cursor, std::string_view group) {
-    return patterns_.owners.find_owner_by_pattern(topic_->name, cursor, group);
-  };
-  const auto& stored = result_.totals.topics.stored;
   auto& owners = result_.owners;
   owners = {};
-  if (stored.total() == 0) return;
+  if (result_.totals.topics.stored.total() == 0) return;
   if (ns_properties_ != nullptr) owners.acknowledged = OwnerMatcher::find_owner_in_properties(*ns_properties_);
-  if (owners.acknowledged.empty()) owners.acknowledged = by_pattern({}, {}).value_or("");
-  const auto* slowest = stored.backlog() > 0 ? slowest_cursor(result_.cursors) : nullptr;
-  if (slowest != nullptr)
-    owners.backlog = slowest->owner ? *slowest->owner : by_pattern(slowest->cursor, slowest->group).value_or("");
+  if (owners.acknowledged.empty())
+    owners.acknowledged = patterns_.owners.find_owner_by_pattern(topic_->name, {}, {}).value_or("");
+  // Also without a backlog, because HealthyTopics can add one in a later poll.
+  if (const auto* slowest = slowest_cursor(result_.cursors)) owners.backlog = slowest->owner.value_or("");
   if (owners.backlog.empty()) owners.backlog = owners.acknowledged;
 }
 

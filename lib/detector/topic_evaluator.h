@@ -40,6 +40,9 @@ class TopicEvaluator {
   void classify(const CursorContext& c, model::CursorVerdict& verdict) const;
   // Classifies the cursors again whose group has another `abandoned_after`.
   void apply_overrides_of_groups(const history::TopicHistory& topic_history);
+  // `cursor` is empty for the topic itself.
+  std::optional<std::string> find_owner(const history::SubscriptionAnnotations& annotations, std::string_view cursor,
+                                        std::string_view group, const history::CursorHistory& history) const;
   void annotate(const CursorContext& c, model::CursorVerdict& verdict) const;
   void annotate(const history::Topic& topic_history, model::Finding& finding) const;
   // Records for each cursor why a cleanup should keep it, if there is a reason.
@@ -56,7 +59,7 @@ class TopicEvaluator {
   const history::TimeSeriesStore& store_;
   const Patterns& patterns_;
   const Thresholds& thresholds_;
-  const bool selects_by_group_ = thresholds_.selects_by_group();
+  const bool has_overrides_of_groups_ = thresholds_.has_overrides_of_groups();
   GrowthSum& growth_;
   results::Evaluation& out_;
   retention::Protections protections_;

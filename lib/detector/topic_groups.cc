@@ -56,7 +56,7 @@ std::set<std::string> shared_groups_by_name(std::span<const model::CursorVerdict
   std::set<std::string_view> seen;
   std::set<std::string> shared;
   for (const model::CursorVerdict& verdict : verdicts) {
-    if (!verdict.group.empty() && !seen.insert(verdict.group).second) shared.insert(verdict.group);
+    if (!seen.insert(verdict.group).second) shared.insert(verdict.group);
   }
   return shared;
 }
@@ -87,7 +87,6 @@ GroupMemory assign_learned_groups(std::span<const CursorContext> cursors, const 
     if (c.history.verdict.is_lookalike) verdict.group_basis = model::GroupBasis::kLookalike;
     const OptionalTime created_ms = creation_time(c);
     if (!created_ms || !may_have_random_name(c) || origins.configures_group_of(verdict.cursor)) continue;
-    if (verdict.group.empty()) verdict.group = origins.infer_origin(verdict.cursor, verdict.topic).group;
     compared.push_back({.name = verdict.cursor,
                         .group_by_name = verdict.group,
                         .created_ms = *created_ms,

@@ -144,8 +144,7 @@ struct CursorVerdict {
   // The connected consumer that holds the unacknowledged messages. Null if the topic stats do not identify a single
   // such consumer. Only its name and, with poll.remember_consumers, its address are set.
   std::shared_ptr<const ConsumerIdentity> holder;
-  // Group name shared by subscriptions with similar generated names. May be empty for a healthy cursor with a
-  // consumer.
+  // Group name shared by subscriptions with similar generated names, or else the cursor's own name as a glob.
   std::string group;
   SharedOptional<std::string> owner;        // the team that is responsible for the subscription
   SharedOptional<Silence> silence;          // set if a keep or a silence keeps the subscription; see muting_silence()

@@ -7,32 +7,21 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <utility>
 
 #include "base/units.h"
 #include "detector/naming/naming.h"
-#include "detector/naming/origin.h"
 #include "model/results/subscription.h"
 #include "model/snapshot.h"
 #include "model/states.h"
 
 namespace tidemark::detector {
 
-results::Subscription with_group(results::Subscription subscription, const OriginPatterns& origins) {
-  if (!subscription.group.empty()) return subscription;
-  NameOrigin inferred = origins.infer_origin(subscription.cursor, subscription.topic);
-  subscription.origin = inferred.origin;
-  subscription.group = std::move(inferred.group);
-  return subscription;
-}
-
 const ConnectedMembers::TopicGroups& ConnectedMembers::read(std::string_view topic) {
   const auto [entry, is_new] = topics_.try_emplace(std::string(topic));
   TopicGroups& groups = entry->second;
   if (!is_new) return groups;
-  evaluation_->for_each_subscription({.topic = std::string(topic)}, [&](const results::Subscription& one) {
-    if (one.kind != model::CursorKind::kSubscription || one.connection == model::Connection::kIdle) return;
-    const results::Subscription member = with_group(one, *origins_);
+  evaluation_->for_each_subscription({.topic = std::string(topic)}, [&](const results::Subscription& member) {
+    if (member.kind != model::CursorKind::kSubscription || member.connection == model::Connection::kIdle) return;
     if (member.connection == model::Connection::kUnknown) {
       groups.unknown.insert(member.group);
       return;

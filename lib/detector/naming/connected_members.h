@@ -10,21 +10,15 @@
 #include <string_view>
 
 #include "detector/naming/naming.h"
-#include "detector/naming/origin.h"
 #include "model/results/evaluation.h"
-#include "model/results/subscription.h"
 
 namespace tidemark::detector {
 
-// Returns the subscription with its group and origin. To save time, an evaluation omits them for a healthy one.
-results::Subscription with_group(results::Subscription subscription, const OriginPatterns& origins);
-
-// Reads each topic when it is first needed. Topics are named without their partition. The constructor's arguments
-// must outlive the object. Not thread-safe.
+// Reads each topic when it is first needed. Topics are named without their partition. The evaluation must
+// outlive the object. Not thread-safe.
 class ConnectedMembers {
  public:
-  ConnectedMembers(const results::Evaluation& evaluation, const OriginPatterns& origins)
-      : evaluation_(&evaluation), origins_(&origins) {}
+  explicit ConnectedMembers(const results::Evaluation& evaluation) : evaluation_(&evaluation) {}
 
   // Returns how many members on `topics` have a consumer, or nullopt if that is unknown for some member.
   std::optional<std::int64_t> count(std::string_view group, const std::set<std::string_view>& topics);
@@ -41,7 +35,6 @@ class ConnectedMembers {
   const TopicGroups& read(std::string_view topic);
 
   const results::Evaluation* evaluation_;
-  const OriginPatterns* origins_;
   std::map<std::string, TopicGroups, std::less<>> topics_;
 };
 

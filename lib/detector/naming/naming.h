@@ -14,7 +14,7 @@ enum class Naming : std::uint8_t {
   kNewEachStart,  // has a part that is never used again, such as the suffix of a Deployment's pod, a UUID or a time
 };
 
-// Returns kFixed if the subscription has no group, as a healthy one may not.
+// Judges by the subscription's name, group and origin.
 Naming naming_of(const model::CursorVerdict& subscription);
 
 // Returns one sentence on how to prevent further leftovers like this subscription.

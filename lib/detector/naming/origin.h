@@ -27,8 +27,7 @@ class OriginPatterns {
   // Compiles the patterns that identify what created a subscription. Returns a kConfig error if one is invalid.
   static Result<OriginPatterns> compile(const std::vector<OriginPattern>& configured);
 
-  // Infers what created a cursor from its decoded name. Configured patterns override the built-in rules. Matching is
-  // expensive, so avoid calling this for healthy cursors.
+  // Infers what created a cursor from its decoded name. Configured patterns override the built-in rules.
   NameOrigin infer_origin(std::string_view cursor) const;
   // The same for a subscription on `topic`, which is a full name. If only the topic's name is generated, as for the
   // reply queue of a JMS client, the group is a model::group_of_topics().

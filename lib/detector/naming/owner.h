@@ -32,7 +32,7 @@ class OwnerMatcher {
   static std::string find_owner_in_properties(const Properties& properties);
 
   // Returns the owner assigned by the first matching rule, or else the owner in the consumer's metadata. `cursor` is
-  // empty for the topic itself, and `consumer` may be null. Matching is expensive, so avoid it for healthy cursors.
+  // empty for the topic itself, and `consumer` may be null.
   std::optional<std::string> find_owner_by_pattern(std::string_view topic, std::string_view cursor,
                                                    std::string_view group,
                                                    const model::ConsumerIdentity* consumer = nullptr) const;

@@ -6,7 +6,7 @@
 #include <memory>
 #include <optional>
 #include <span>
-#include <tuple>
+#include <string>
 #include <utility>
 
 #include "model/compact/codecs.h"
@@ -18,8 +18,38 @@ namespace {
 using model::ByteReader;
 using model::ByteWriter;
 using model::CursorVerdict;
-using Traffic = std::tuple<std::optional<model::SubscriptionLoad>, model::OptionalInt64, model::OptionalInt64>;
 using ViewOffset = std::uint32_t;  // where the view starts; it ends a row
+
+// What differs between the healthy cursors of a topic. The group is stored as a change to the end of the cursor's name,
+// so it takes no space if it equals the name, and three bytes for "web-*".
+struct OwnValues {
+  std::optional<model::SubscriptionLoad> load;
+  model::OptionalInt64 backlog_entries;
+  model::OptionalInt64 backlog_age_ms;
+  model::Origin origin{};
+  std::size_t replaced_characters = 0;
+  std::string group_ending;
+};
+
+// Moves those values out of `verdict`.
+OwnValues take_own_values(CursorVerdict& verdict) {
+  const std::string group = std::exchange(verdict.group, {});
+  const auto [in_name, in_group] = std::ranges::mismatch(verdict.cursor, group);
+  return {.load = std::exchange(verdict.load, {}),
+          .backlog_entries = std::exchange(verdict.backlog_entries, {}),
+          .backlog_age_ms = std::exchange(verdict.backlog_age_ms, {}),
+          .origin = std::exchange(verdict.origin, {}),
+          .replaced_characters = static_cast<std::size_t>(verdict.cursor.end() - in_name),
+          .group_ending = std::string(in_group, group.end())};
+}
+
+void restore_own_values(const OwnValues& own, CursorVerdict& verdict) {
+  verdict.load = own.load;
+  verdict.backlog_entries = own.backlog_entries;
+  verdict.backlog_age_ms = own.backlog_age_ms;
+  verdict.origin = own.origin;
+  verdict.group.assign(verdict.cursor, 0, verdict.cursor.size() - own.replaced_characters).append(own.group_ending);
+}
 
 // Moves a verdict from the poll at `then` to the poll at `now`: its ages grow, and what was current stays current.
 void advance_verdict(CursorVerdict& verdict, TimeMs then, TimeMs now) {
@@ -54,13 +84,12 @@ model::CursorView cursor_view_of(const CursorVerdict& verdict) {
   return cursor;
 }
 
-// The healthy cursors of a topic usually differ only in their traffic. The rest is then written once.
+// The healthy cursors of a topic usually differ only in their OwnValues. The rest is then written once.
 void write_verdicts(std::span<const CursorVerdict> verdicts, TimeMs evaluated_ms, ByteWriter& out) {
   std::size_t previous_start = 0;
   std::size_t previous_size = 0;
   for (CursorVerdict verdict : verdicts) {
-    const Traffic traffic{std::exchange(verdict.load, {}), std::exchange(verdict.backlog_entries, {}),
-                          std::exchange(verdict.backlog_age_ms, {})};
+    const OwnValues own = take_own_values(verdict);
     verdict.topic = verdict.cursor = {};
     shift_recent_times(verdict, -evaluated_ms);
     const std::size_t flag_start = out.bytes().size();
@@ -74,7 +103,7 @@ void write_verdicts(std::span<const CursorVerdict> verdicts, TimeMs evaluated_ms
       previous_start = start;
       previous_size = out.bytes().size() - start;
     }
-    out.write(traffic);
+    out.write(own);
   }
 }
 
@@ -90,7 +119,7 @@ void read_verdicts(ByteReader& in, TimeMs evaluated_ms, std::span<CursorVerdict>
       in.read(verdict);
     }
     verdict.cursor = name;
-    std::tie(verdict.load, verdict.backlog_entries, verdict.backlog_age_ms) = in.read<Traffic>();
+    restore_own_values(in.read<OwnValues>(), verdict);
     shift_recent_times(verdict, evaluated_ms);
   }
 }

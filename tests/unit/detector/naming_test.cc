@@ -3,7 +3,6 @@
 #include <string_view>
 #include <vector>
 
-#include "detector/naming/connected_members.h"
 #include "detector/naming/origin.h"
 #include "model/finding.h"
 #include "model/states.h"
@@ -19,7 +18,10 @@ namespace {
 Naming naming_of(std::string_view name, const std::vector<detector::OriginPattern>& configured = {}) {
   model::CursorVerdict subscription;
   subscription.cursor = name;
-  return detector::naming_of(detector::with_group(subscription, detector::OriginPatterns::compile(configured).value()));
+  const detector::NameOrigin inferred = detector::OriginPatterns::compile(configured).value().infer_origin(name);
+  subscription.origin = inferred.origin;
+  subscription.group = inferred.group;
+  return detector::naming_of(subscription);
 }
 
 }  // namespace

@@ -57,16 +57,30 @@ TEST_CASE("the owner comes from the subscription, then the namespace, then a pat
   CHECK(text_in(finding_on(cluster.poll(kNow), "audit-1").details, "owner") == "team-audit");
 }
 
-TEST_CASE("healthy cursors get an owner from properties but not from patterns") {
+TEST_CASE("a healthy cursor has an owner, but no silence") {
   ClusterBuilder cluster;
   cluster.thresholds.owners = {{.selector = by_subscription(".*"), .owner = "platform"}};
   cluster.thresholds.silences = {{.selector = by_subscription(".*"), .silence = {.reason = "all is well"}}};
   cluster.add_cursor({.name = "alive", .mark_delete = kCaughtUp, .consumers = 1, .flow_ms = kTwentyDaysAgo});
   CHECK(cluster.poll(kNow).cursors.at(0).state == State::kOk);
-  CHECK_FALSE(cluster.poll(kNow).cursors.at(0).owner);
+  CHECK(cluster.poll(kNow).cursors.at(0).owner == "platform");
   CHECK_FALSE(cluster.poll(kNow).cursors.at(0).silence);
   cluster.topic.cursors.at(0).properties["owner"] = "anna";
   CHECK(cluster.poll(kNow).cursors.at(0).owner == "anna");
+}
+
+TEST_CASE("a healthy cursor has its group, and the owner that its consumer names") {
+  ClusterBuilder cluster;
+  cluster.add_cursor({.name = "web-6tqg7r5tvm-blgsd", .mark_delete = kCaughtUp, .consumers = 1, .flow_ms = kNow});
+  model::ConsumerIdentity consumer;
+  consumer.metadata["team"] = "team-web";
+  cluster.topic.cursors.at(0).consumer_identity = std::make_shared<model::ConsumerIdentity>(consumer);
+  const auto evaluation = cluster.poll(kNow);
+  const model::CursorVerdict& verdict = evaluation.cursors.at(0);
+  CHECK(verdict.state == State::kOk);
+  CHECK(verdict.group == "web-*");
+  CHECK(verdict.origin == model::Origin::kPerInstance);
+  CHECK(verdict.owner == "team-web");
 }
 
 TEST_CASE("a silence does not apply to a cursor whose state has never been known") {

@@ -53,7 +53,7 @@ bool is_expected_to_return(const results::Subscription& subscription, Duration u
 std::map<std::string, LeftoversByNamePattern> leftovers_by_namespace(const ClusterContext& c) {
   std::map<std::string, LeftoversByNamePattern> namespaces;
   c.evaluation.for_each_subscription({.leftovers = true}, [&](const results::Subscription& one) {
-    const bool is_leftover = !one.group.empty() && one.connection != model::Connection::kConnected;
+    const bool is_leftover = one.connection != model::Connection::kConnected;
     const OptionalTime created_ms = approximate_creation_ms(one);
     if (!is_leftover || may_lack_consumer(one) || !created_ms) return;
     const auto used_ms = *later_of(one.inactivity.used_ms, created_ms);
@@ -261,7 +261,7 @@ void check_cleaned_topics(const ClusterContext& c, ConnectedMembers& connected, 
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
-  ConnectedMembers connected(c.evaluation, c.patterns.origins);
+  ConnectedMembers connected(c.evaluation);
   for (const auto& [ns, patterns] : leftovers_by_namespace(c)) {
     for (const auto& [pattern, members] : patterns)
       check_accumulating_subscriptions(c, ns, pattern, members, connected, out);

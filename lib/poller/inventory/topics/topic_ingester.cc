@@ -218,9 +218,7 @@ void TopicIngester::store_broker_stats_topic(TopicRecord& entry, const std::stri
   const auto epoch = entry.epoch;
   const bool is_new = !entry.broker_stats.response && !entry.restored.unpack().seen_ms;
   const bool after_gap = needs_stats_after_gap(entry);
-  // Skip decoding the consumer identities if they are not needed. A one-time scan shows them only for subscriptions
-  // with a backlog.
-  if (!state_.options.remember_consumers || (state_.options.single_scan && topic.backlog_bytes <= 0)) json = {};
+  if (!state_.options.remember_consumers) json = {};  // skips decoding the consumer identities
   const Duration stats_period = state_.topology.stats_period();
   const StorageSample storage_before = storage_in_broker_stats(entry, stats_period);
   const bool changed =

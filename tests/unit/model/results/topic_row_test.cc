@@ -86,6 +86,26 @@ TEST_CASE("verdicts that differ only in their traffic keep it exactly, and share
   }
 }
 
+TEST_CASE("a packed verdict keeps its group and origin, and a group that equals the name takes no space") {
+  results::Topic topic = topic_with({verdict("a", "billing", State::kOk), verdict("a", "web-x2k4p", State::kOk)});
+  const auto packed = [&] { return results::TopicRow(topic, model::TopicView{}, kNow); };
+  for (CursorVerdict& cursor : topic.cursors) cursor.group = cursor.cursor;
+  const std::size_t named_bytes = packed().packed_bytes();
+
+  const std::string group = GENERATE("web-*", "web-x2k4p{on:temp-*}", "{group:kiosks}", "web");
+  topic.cursors[1].group = group;
+  topic.cursors[1].origin = model::Origin::kPerInstance;
+  const results::TopicRow row = packed();
+  CHECK(row.packed_bytes() > named_bytes);
+  CHECK(row.packed_bytes() <= named_bytes + group.size() + 3);  // the rest of the verdict is still shared
+
+  results::Topic unpacked;
+  row.unpack(kNow, unpacked);
+  REQUIRE(unpacked.cursors.size() == 2);
+  CHECK((unpacked.cursors[0].group == "billing" && unpacked.cursors[0].origin == model::Origin::kNamed));
+  CHECK((unpacked.cursors[1].group == group && unpacked.cursors[1].origin == model::Origin::kPerInstance));
+}
+
 TEST_CASE("a packed topic keeps its projection") {
   results::Topic topic = topic_with({verdict("a", "first"), verdict("a", "second")});
   const results::TopicRow unprojected(topic, model::TopicView{}, kNow);
