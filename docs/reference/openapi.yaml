@@ -673,7 +673,7 @@ components:
     unknown_owner:
       name: unknown_owner
       in: query
-      description: Matches the subscriptions that are not `ok` and have no owner.
+      description: Matches the subscriptions that have no owner.
       schema: {type: boolean, default: false}
     group:
       name: group
@@ -884,7 +884,7 @@ components:
               reclaimable_bytes: *integer
               subscriptions: {$ref: "#/components/schemas/StateCounts"}
         owners:
-          description: Up to 1,000 owners of subscriptions that have a finding, by name.
+          description: Up to 1,000 owners of subscriptions, by name.
           type: array
           items:
             type: object

@@ -20,7 +20,7 @@ LabelSet finding_subject_labels(const model::Finding& finding, const MetricSourc
   std::string_view owner = finding.owner;
   const auto topic = finding.cursor ? source.evaluation->find_topic(*finding.topic) : nullptr;
   if (const auto* cursor = topic ? topic->find(*finding.cursor) : nullptr) {
-    group = cursor->group.empty() ? cursor->cursor : std::string_view(cursor->group);
+    group = cursor->group;
     if (cursor->owner) owner = *cursor->owner;
   }
   return source.namespace_labels(model::namespace_of(*finding.topic))

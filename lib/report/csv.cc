@@ -59,9 +59,7 @@ void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor) 
   row.time(at).text(cursor.topic).text(cursor.cursor).raw(model::name_of(cursor.kind));
   row.raw(model::name_of(cursor.state)).raw(cursor.last_state ? model::name_of(*cursor.last_state) : "");
   row.time(cursor.state_since_ms).raw(model::name_of(cursor.severity)).raw(model::name_of(cursor.drain));
-  row.raw(model::name_of(cursor.origin))
-      .text(cursor.group.empty() ? cursor.cursor : cursor.group)
-      .text(cursor.owner.value_or(""));
+  row.raw(model::name_of(cursor.origin)).text(cursor.group).text(cursor.owner.value_or(""));
   row.time(cursor.age.since_ms).time(cursor.created_ms).seconds(cursor.age.low_ms).seconds(cursor.age.high_ms);
   row.raw(model::name_of(cursor.age.evidence_kind)).position(cursor.mark_delete).position(cursor.last_confirmed);
   row.number(cursor.consumers).number(cursor.backlog_entries.get()).number(cursor.pinned_entries.get());

@@ -110,13 +110,11 @@ DoubtfulCounts count_ok_with_backlog_problem(const results::Evaluation& evaluati
   return {with_old_backlog, static_cast<std::int32_t>(doubtful.size()) - with_old_backlog};
 }
 
-// Leaves out healthy subscriptions, because their owners are not looked up.
-std::string owner_counts_text(const results::Evaluation& evaluation) {
-  results::StateCounts counts;
-  evaluation.for_each_subscription(results::with_findings(),
-                                   [&](const results::Subscription& one) { ++counts[last_known_state(one)]; });
-  return fmt::format("Subscriptions of {}: {}.", fmt::join(evaluation.listed_owners(), ", "),
-                     counts.total() > 0 ? state_counts_text(counts) : "none with a finding");
+results::StateCounts count_listed_subscriptions(const results::Evaluation& evaluation) {
+  if (evaluation.listed_owners().empty()) return evaluation.totals().subscriptions.by_state;
+  results::SubscriptionCounts counts;
+  evaluation.for_each_subscription({.has_owner = true}, [&](const results::Subscription& one) { counts.add(one); });
+  return counts.by_state;
 }
 
 }  // namespace
@@ -133,12 +131,11 @@ std::vector<results::Group> groups_in_display_order(const results::Evaluation& e
 }
 
 std::string subscription_counts_text(const results::Evaluation& evaluation) {
-  if (!evaluation.listed_owners().empty()) return owner_counts_text(evaluation);
   results::StateCounts internal;
   evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
     if (one.kind != model::CursorKind::kSubscription) ++internal[last_known_state(one)];
   });
-  auto counts = evaluation.totals().subscriptions.by_state;
+  auto counts = count_listed_subscriptions(evaluation);
   const auto doubtful = count_ok_with_backlog_problem(evaluation);
   counts[model::State::kOk] -= doubtful.with_old_backlog + doubtful.at_quota;
   std::vector<std::string> parts;
@@ -146,7 +143,9 @@ std::string subscription_counts_text(const results::Evaluation& evaluation) {
   if (doubtful.with_old_backlog > 0) parts.push_back(fmt::format("{} with an old backlog", doubtful.with_old_backlog));
   if (doubtful.at_quota > 0) parts.push_back(fmt::format("{} at a backlog quota", doubtful.at_quota));
   if (parts.empty()) parts.emplace_back(evaluation.coverage.unknown == 0 ? "none seen" : "none could be evaluated");
-  auto text = fmt::format("Subscriptions: {}", fmt::join(parts, ", "));
+  const model::NameSet& owners = evaluation.listed_owners();
+  auto text = fmt::format("Subscriptions{}{}: {}", owners.empty() ? "" : " of ", fmt::join(owners, ", "),
+                          fmt::join(parts, ", "));
   if (internal.total() > 0) text += "; internal cursors: " + state_counts_text(internal);
   return text + ".";
 }

@@ -46,10 +46,9 @@ void write_namespaces(JsonWriter& json, const results::Evaluation& evaluation) {
 
 void write_owners(JsonWriter& json, const results::Evaluation& evaluation) {
   std::map<std::string, StateCounts> owners;
-  evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& subscription) {
-    const auto& owner = subscription.owner;
-    if (owner && (owners.size() < kMaxFilterValues || owners.contains(*owner)))
-      ++owners[*owner][last_known_state(subscription)];
+  evaluation.for_each_subscription({.has_owner = true}, [&](const results::Subscription& subscription) {
+    const std::string& owner = *subscription.owner;
+    if (owners.size() < kMaxFilterValues || owners.contains(owner)) ++owners[owner][last_known_state(subscription)];
   });
   json.objects("owners", owners, [&](const auto& owner) {
     json.member("name", owner.first);

@@ -96,7 +96,7 @@ DescribedSelection select_for_page(const results::Evaluation& evaluation, const 
       return one.kind == model::CursorKind::kSubscription && ticks.contains(one);
     });
   }
-  if (!filter.search.empty() || !filter.states.empty() || filter.has_unknown_owner)
+  if (!filter.search.empty() || !filter.states.empty() || filter.has_owner.has_value())
     return select_matches(evaluation, filter);
   return select_by_options(evaluation, filter);
 }

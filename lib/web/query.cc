@@ -97,7 +97,7 @@ results::Filter Query::subscription_filter() {
   filter.ns = ns();
   filter.topic = model::without_partition(topic());
   filter.owner = text("owner");
-  filter.has_unknown_owner = flag("unknown_owner", false);
+  if (flag("unknown_owner", false)) filter.has_owner = false;
   filter.group = text("group");
   return filter;
 }

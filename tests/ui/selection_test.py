@@ -157,7 +157,7 @@ def test_unknown_owner_selects_and_plans_only_subscriptions_without_one(browser,
     daemon = show(broker.url, fragment("subscriptions"), **settings)
     browser.wait(lambda: browser.texts("#filter-owner option") == ["All owners", "Unknown", "Unknown"], "the owners")
     browser.click("#filter-owner option:nth-child(2)")
-    browser.wait(lambda: column(browser, "Subscription") == ["nameless"], "only the subscription without an owner")
+    browser.wait(lambda: column(browser, "Subscription") == ["nameless", "live"], "only those without an owner")
     assert names_in(planned(browser, daemon), ["owned", "nameless"]) == ["nameless"]
 
 

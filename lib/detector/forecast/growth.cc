@@ -156,8 +156,7 @@ void GrowthSum::add_projection(results::TopicProjection topic, const std::string
     double in_a_year = 0;
     if (const auto* backlog = largest_backlog(topic, scenario); backlog != nullptr && per_day > 0) {
       model::CursorVerdict& cursor = cursors[backlog->cursor];
-      source = {cursor.cause, backlog->permanence, ns,
-                cursor.group.empty() ? std::string(cursor.cursor) : cursor.group};
+      source = {cursor.cause, backlog->permanence, ns, cursor.group};
       if (source.is_expected() && names_cursor(cursor.cause)) {
         model::HeldBytes held = cursor.held.value_or(model::HeldBytes{});
         held.disk_bytes_per_day += per_day;

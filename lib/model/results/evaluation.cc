@@ -15,6 +15,7 @@ bool may_match(const Filter& filter, const TopicRow& row) {
   const bool needs_notable = filter.notable || !filter.group.empty();
   if (!has_any(filter.states) || (needs_notable && !row.flags().notable)) return false;
   if (filter.leftovers && !row.flags().has_leftover) return false;
+  if (filter.has_owner == true && !row.flags().has_owner) return false;
   if (filter.has_named_cause && !row.flags().has_named_cause) return false;
   // Each row is one partition. A subscription can match `partition_states` on one partition and the other state filters
   // on another. So reject a row for `partition_states` only if no other state filter is set.

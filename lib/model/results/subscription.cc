@@ -45,7 +45,6 @@ bool is_unset_or_equal(std::string_view wanted, std::string_view value) { return
 // subscription seems to have been used briefly. So only a clearly longer use overrules a learned group.
 std::int64_t rank_of_group(const model::CursorVerdict& partition) {
   constexpr Duration kClearlyLonger = std::chrono::hours{1};
-  if (partition.group.empty()) return -1;
   if (partition.group_basis == model::GroupBasis::kLookalike) return INT64_MAX;
   const OptionalTime used_ms = partition.inactivity.used_ms;
   const std::int64_t in_use_ms = used_ms ? elapsed_ms(partition.created_ms, *used_ms).value_or(0) : 0;
@@ -183,7 +182,7 @@ bool Filter::matches(const model::CursorVerdict& verdict) const {
          (!leftovers || may_be_leftover(verdict)) && (states.empty() || states.contains(last_known_state(verdict))) &&
          (partition_states.empty() || partition_states.intersects(verdict.partitions.states)) &&
          is_unset_or_equal(owner, verdict.owner.value_or("")) &&
-         (!has_unknown_owner || (!verdict.owner && last_known_state(verdict) != model::State::kOk)) &&
+         (!has_owner || *has_owner == verdict.owner.has_value()) &&
          (group.empty() || model::is_group_named(group, verdict.cursor, group_of(verdict))) &&
          is_unset_or_equal(name, verdict.cursor) && (search.empty() || is_found_by(search, verdict)) &&
          matches_topic(verdict.topic);

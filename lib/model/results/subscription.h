@@ -67,8 +67,7 @@ struct Filter {
   bool notable = false;          // selects only the cursors that appear in reports; see model::is_notable()
   bool has_named_cause = false;  // selects only the cursors for whose cause model::names_cursor() is true
   bool leftovers = false;        // selects only the subscriptions for which model::may_be_leftover() is true
-  // Selects only the cursors that have no owner and are not `ok`. The owner of a healthy cursor is not looked up.
-  bool has_unknown_owner = false;
+  std::optional<bool> has_owner = {};
 };
 
 // Returns a filter for the cursors whose state is reported as a finding, such as `abandoned` or `stalled`.

@@ -15,6 +15,7 @@ TopicFlags TopicFlags::of(const Topic& topic) {
     if (is_notable(verdict)) flags.notable = true;
     if (may_be_leftover(verdict)) flags.has_leftover = true;
     if (names_cursor(verdict.cause)) flags.has_named_cause = true;
+    if (verdict.owner) flags.has_owner = true;
     if (verdict.restored_from_prometheus) flags.restored_from_prometheus = true;
   }
   flags.has_projection = topic.projection.has_value();

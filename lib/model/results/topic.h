@@ -47,6 +47,7 @@ struct TopicFlags {
   bool has_leftover : 1 = false;              // see model::may_be_leftover()
   bool has_named_cause : 1 = false;           // see model::names_cursor()
   bool restored_from_prometheus : 1 = false;  // see model::CursorVerdict
+  bool has_owner : 1 = false;                 // a cursor has one
   bool has_projection : 1 = false;
   bool has_projected_backlog : 1 = false;
   bool needed_by_rule : 1 = false;

@@ -83,6 +83,7 @@ void add_edge_cases(std::vector<CursorVerdict>& out) {
   CursorVerdict blank;
   blank.topic = testing::intern(kept_topic);
   blank.cursor = "blank";
+  blank.group = "blank";
   out.push_back(std::move(blank));
   auto reader = cursor(kept_topic, "reader-1", State::kOk);
   reader.kind = model::CursorKind::kReader;

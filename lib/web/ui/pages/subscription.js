@@ -17,10 +17,9 @@ import { groupLink, name, topicLink } from "../parts/text.js";
 /** @typedef {ResponseOf<"subscription">} Details */
 
 /** @param {Subscription} row */
-function ownerStat({ owner, state, last_consumer: lastConsumer }) {
+function ownerStat({ owner, last_consumer: lastConsumer }) {
   if (owner)
     return stat("Owner", name(owner), "Show their subscriptions", { target: href("subscriptions", { owner }) });
-  if (state === "ok") return stat("Owner", "Not looked up", "The subscription is healthy");
   return stat("Owner", "Unknown", lastConsumer ? "See the last consumer under Evidence" : "No rule names one");
 }
 

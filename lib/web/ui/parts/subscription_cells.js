@@ -17,8 +17,7 @@ const andMore = (shown, total) => total > shown && ` and ${format.number(total -
 
 /** @param {Subscription} row */
 export const owners = (row) => [
-  // The daemon does not match the rules for owners against a healthy subscription.
-  (row.state !== "ok" || row.owners.some(Boolean)) && commaSeparated(row.owners.slice(0, OWNERS_SHOWN).map(ownerLink)),
+  commaSeparated(row.owners.slice(0, OWNERS_SHOWN).map(ownerLink)),
   andMore(OWNERS_SHOWN, row.owner_count),
 ];
 

@@ -136,7 +136,8 @@ TEST_CASE("each field of results::Filter selects the matching subscriptions and 
   check({.states = states({State::kUnknown})}, "");
   check({.states = states({State::kOk})}, "", "Orders-partition-0:billing log:reader-1");
   check({.owner = "payments"}, "Orders:billing", abandoned);
-  check({.ns = "t/n", .has_unknown_owner = true}, "Orders2:worker-1");
+  check({.has_owner = true}, "Orders:billing", abandoned);
+  check({.ns = "t/n", .has_owner = false}, "Orders2:worker-1", "Orders-partition-0:billing Orders2:worker-1");
   check({.group = "worker-*"}, "Orders2:worker-1 jobs:worker-2");
   check({.group = "pulsar.repl.eu"}, "");
 

@@ -31,7 +31,7 @@ inline CursorVerdict verdict(const std::string& topic, const std::string& name, 
   result.consumer_gone = is_abandoned_or_unused(state);
   result.age.evidence_kind = model::EvidenceKind::kObserved;
   result.connection = state == State::kOk ? model::Connection::kConnected : model::Connection::kIdle;
-  if (state != State::kOk) result.group = name;
+  result.group = name;
   result.inactivity.since_ms = kNow - 9 * kDay;
   result.age.since_ms = kNow - 9 * kDay;
   result.pinned_bytes = 1000;
