@@ -17,6 +17,7 @@ tests/run.sh runs these parts:
 .ci/run adds:
   integration  both programs against fake brokers, the API, the deployment files, the documentation,
                and the names and files of earlier releases
+  shortcut     the shortcut for healthy topics, compared with evaluating every topic in every poll
   lint         clang-format, shellcheck, ruff and clang-tidy's coroutine checks; on new files also
                all clang-tidy checks, ESLint, TypeScript and mypy (needs PyPI and npm)
   alerts       unit tests of the alert rules
@@ -105,6 +106,7 @@ part_integration() {
     -m "not slow and not alerts" -n "$waiting_jobs"
 }
 
+part_shortcut() { build default simulate && run_ctest -R '^compact$'; }
 part_pulsar() { run_e2e smoke; }
 part_lint() { install_node && deploy/install.sh build test lint && tests/lint.sh; }
 
