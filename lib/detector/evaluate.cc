@@ -69,7 +69,7 @@ class AllTopicsEvaluator {
     for (std::size_t i = 0; i < topics_.size(); ++i) {
       prefetch_after(i);
       history::TopicRecord& record = topics_.record(i);
-      if (healthy_.try_carry_over(record)) {
+      if (healthy_.try_carry_over(record, record.take_change())) {
         builder_.add(record.result);
         ++out_.carried_topics;
         continue;
@@ -92,7 +92,6 @@ class AllTopicsEvaluator {
 
   // Evaluates `view_`, and stores the history and the verdicts in `record`.
   void evaluate(history::TopicRecord& record) {
-    record.changed = record.has_new_traffic = false;
     record.carry_over = {};
     const history::History::OpenTopic unpacked = updater_.observe(record, view_);
     // The history now has the consumers' identities, so the result need not store them again.

@@ -141,7 +141,8 @@ void HealthyTopics::find_changed_namespaces(const model::Snapshot& before) {
 }
 
 bool HealthyTopics::is_unchanged(const history::TopicRecord& record) const {
-  if (record.changed || record.history.seen_ms() != previous_poll_ms_) return false;
+  // Responses that no broker has confirmed in this poll grow older, which is a change too.
+  if (record.broker_stats.at_ms != snapshot_.at_ms || record.history.seen_ms() != previous_poll_ms_) return false;
   if (history_.has_queued_cursors(record.name)) return false;
   if (changed_namespaces_.empty()) return true;
   // A topic with a slash in its name has its keeps in the namespace of two parts.
@@ -164,16 +165,17 @@ bool HealthyTopics::is_due(const history::TopicRecord& record) const {
   return (snapshot_.at_ms + offset_ms) / period_ms != (*previous_poll_ms_ + offset_ms) / period_ms;
 }
 
-bool HealthyTopics::try_carry_over(history::TopicRecord& record) {
+bool HealthyTopics::try_carry_over(history::TopicRecord& record, history::Change change) {
   history::CarryOver& known = record.carry_over;
-  if (!known.is_healthy || !is_unchanged(record) || is_due(record)) return false;
+  if (!known.is_healthy || change == history::Change::kOther || !is_unchanged(record) || is_due(record)) return false;
   if (min_recorded_bytes_ > 0 && record.storage_bytes >= min_recorded_bytes_) return false;
-  if (record.has_new_traffic && !has_harmless_traffic(record)) return false;
+  const bool has_new_traffic = change == history::Change::kTraffic;
+  if (has_new_traffic && !has_harmless_traffic(record)) return false;
 
   record.history.mark_seen(snapshot_.at_ms);
-  if (!record.has_new_traffic && !known.affects_forecast) return true;
+  if (!has_new_traffic && !known.affects_forecast) return true;
   record.result.read_totals(totals_);
-  if (std::exchange(record.has_new_traffic, false)) {
+  if (has_new_traffic) {
     follow_traffic(record, totals_.topics);
     record.result.set_totals(totals_);
     known.affects_forecast = true;

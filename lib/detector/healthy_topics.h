@@ -26,7 +26,7 @@ class HealthyTopics {
 
   // Carries a topic's history and result over to this poll, and adds it to the growth. Returns false, and changes
   // nothing, if the topic must be evaluated instead.
-  bool try_carry_over(history::TopicRecord& record);
+  bool try_carry_over(history::TopicRecord& record, history::Change change);
 
   // Returns what later polls need to carry over an evaluation that had no findings.
   history::CarryOver prepare(const model::TopicView& view, const results::Topic& result,
@@ -34,7 +34,7 @@ class HealthyTopics {
 
  private:
   void find_changed_namespaces(const model::Snapshot& before);
-  // True if the topic was in the previous poll, which was recent, and at most its traffic has changed.
+  // True if the topic was in the previous poll, which was recent, and is loaded and has the same policies.
   bool is_unchanged(const history::TopicRecord& record) const;
   bool has_harmless_traffic(const history::TopicRecord& record) const;
   bool is_due(const history::TopicRecord& record) const;

@@ -273,10 +273,7 @@ void History::restore(SavedHistory saved) {
   series_.set_capacity(options_.max_series);
   consumer_erasures_ = saved.consumer_erasures;
   may_have_unwanted_consumer_data_ = true;
-  for (TopicRecord* record : table_.sorted()) {
-    record->history = PackedHistory();
-    record->changed = true;
-  }
+  for (TopicRecord* record : table_.sorted()) record->erase_history();
   TopicTable::HistoryByTopic& unmonitored = table_.unmonitored();
   unmonitored.clear();
   for (SavedTopic& topic : saved.topics) {

@@ -13,7 +13,7 @@
 
 namespace tidemark::testing {
 
-// Reports every topic as changed.
+// Its records have no broker stats, so every poll evaluates every topic.
 class TopicList final : public history::TopicSource {
  public:
   // Adds the records of `topics` to `table` and erases all others, as an inventory does. So no inventory may use
@@ -23,7 +23,6 @@ class TopicList final : public history::TopicSource {
     for (const auto& topic : topics) {
       history::TopicRecord* found = table.find(topic->name);
       if (found == nullptr) found = &table.add(topic->name);
-      found->changed = true;
       records_.push_back(found);
       names.insert(topic->name);
     }

@@ -232,7 +232,7 @@ bool ReportedTopic::ingest_broker_stats(pulsar::BrokerStatsTopic response, const
   const bool has_same_consumers = has_same_clients || (before != nullptr && lists_same_consumers(*before, response));
   const bool needs_consumers = must_read_consumers || !has_same_consumers;
   if (needs_consumers && !json.empty()) new_consumers = pulsar::decode_consumers(json, metadata_keys);
-  if (std::exchange(must_read_consumers, false)) changed = true;
+  if (std::exchange(must_read_consumers, false)) change_ = Change::kOther;
   store_traffic(response);
   const bool is_backlog_new = has_same_clients && is_within(kMaxAgeOfNewBacklog, broker_stats.at_ms, at) &&
                               has_only_new_backlog(*before, response);
@@ -245,10 +245,8 @@ bool ReportedTopic::ingest_broker_stats(pulsar::BrokerStatsTopic response, const
   // The same JSON in the next poll would show that the backlog has stayed, so it must be decoded.
   if (is_backlog_new && (response.backlog_bytes > 0 || backlog_seconds > 0)) fingerprint = {};
   response.name.clear();
-  if (broker_stats.response.assign(response)) {
-    has_new_traffic = true;
-    if (!has_same_clients) changed = true;
-  }
+  if (broker_stats.response.assign(response))
+    change_ = std::max(change_, has_same_clients ? Change::kTraffic : Change::kOther);
   confirm_broker_stats(broker, at);
   return inspect;
 }
@@ -260,7 +258,7 @@ void ReportedTopic::confirm_broker_stats(const std::string& broker, TimeMs at) {
   if (owner == broker) return;
   if (!owner.get().empty()) mutable_rare().previous_owner = owner;
   owner = broker;
-  changed = true;
+  change_ = Change::kOther;
 }
 
 void ReportedTopic::schedule_info_for_new_subscriptions(Duration clock_offset) {
@@ -291,8 +289,30 @@ void ReportedTopic::schedule_info_for_new_subscriptions(Duration clock_offset) {
 void ReportedTopic::mark_loaded(const std::string& broker, TimeMs at) {
   mutable_rare().seen_loaded_ms = at;
   if (owner != broker) owner = broker;
-  changed = true;
+  change_ = Change::kOther;
   missing_since_ms = std::nullopt;
+}
+
+void ReportedTopic::mark_unloaded(TimeMs at, Duration max_gap) {
+  if (!missing_since_ms) missing_since_ms = at;
+  RareTopicState& state = mutable_rare();
+  // The topic may have been loaded, consumed and unloaded during a gap, so the history cannot confirm its cursors' ages
+  // until the metadata is read again.
+  if (Duration{at - *later_of(state.missing_ms, missing_since_ms)} > max_gap) state.info_schedule.forced = true;
+  state.missing_ms = at;
+  change_ = Change::kOther;
+}
+
+void ReportedTopic::mark_listed(TimeMs at) {
+  if (!std::exchange(listed_ms, at)) change_ = Change::kOther;
+}
+
+void ReportedTopic::set_parent_shadow_source(const std::string& source) {
+  // Without this check, mutable_rare() would allocate memory for every partition.
+  if (rare().parent_shadow_source.unpack() == source) return;
+  mutable_rare().parent_shadow_source = source;
+  may_need_protection = true;
+  change_ = Change::kOther;
 }
 
 void ReportedTopic::reuse_backlog_ages(pulsar::TopicStats& response, TimeMs at) {
@@ -325,7 +345,7 @@ void ReportedTopic::ingest_stats(pulsar::TopicStats response, TimeMs at) {
       response.dead_letter_producer || !response.shadow_source.empty() || has_replicated_cursor(response.subscriptions);
   stats.response = response;
   stats.at_ms = at;
-  changed = true;
+  change_ = Change::kOther;
 }
 
 void ReportedTopic::ingest_internal_stats(pulsar::InternalStats response, TimeMs at) {
@@ -350,7 +370,7 @@ void ReportedTopic::ingest_internal_stats(pulsar::InternalStats response, TimeMs
   internal.response = response;
   internal.at_ms = at;
   restored.modify([](RestoredTopic& saved) { saved.cursors.clear(); });
-  changed = true;
+  change_ = Change::kOther;
 }
 
 void ReportedTopic::ingest_info(pulsar::InternalInfo response, TimeMs at) {
@@ -362,7 +382,7 @@ void ReportedTopic::ingest_info(pulsar::InternalInfo response, TimeMs at) {
   if (response.omitted_ledgers) request_complete_info_when_needed(mutable_rare().info_schedule);
   if (rare_) rare_->not_found_since_ms = rare_->not_found_ms = std::nullopt;
   restored.modify([](RestoredTopic& saved) { saved.cursors.clear(); });
-  changed = true;
+  change_ = Change::kOther;
 }
 
 void ReportedTopic::drop_old_ledgers() {
@@ -371,7 +391,7 @@ void ReportedTopic::drop_old_ledgers() {
     omit_old_ledgers(response);
     if (response.omitted_ledgers) request_complete_info_when_needed(mutable_rare().info_schedule);
   });
-  changed = true;
+  change_ = Change::kOther;
 }
 
 void TopicResponses::unpack(const ReportedTopic& entry) {

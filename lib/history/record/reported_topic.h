@@ -10,6 +10,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/time.h"
@@ -127,6 +128,9 @@ struct RareTopicState {
   std::optional<UntrackedSize> untracked_size;
 };
 
+// How much of a topic has changed. kTraffic means only its size, rates or backlog.
+enum class Change : std::uint8_t { kNone, kTraffic, kOther };
+
 // What the brokers reported about one topic, and when to ask them again. There can be millions of topics, so names are
 // shared and responses are stored in a compact encoding. The members that every poll reads come first, for CPU cache
 // locality.
@@ -149,8 +153,6 @@ struct ReportedTopic {
   bool rewound = false;
   // Whether the topic is loaded according to its latest per-topic response. Used if there are no broker stats.
   pulsar::LoadHint load_hint = pulsar::LoadHint::kUnknown;
-  bool changed = true;                // more than its traffic has changed since the topic's last evaluation
-  bool has_new_traffic = false;       // its size, rates or backlog have changed since the last poll
   bool has_delayed_messages = false;  // some subscription had delayed messages in the latest stats
   bool among_largest_topics = false;  // the topic holds a large share of the cluster's acknowledged data
   bool has_ledger_finding = false;    // the last evaluation found a problem that only an inspection shows
@@ -248,12 +250,25 @@ struct ReportedTopic {
   void confirm_broker_stats(const std::string& broker, TimeMs at);
   // Records that `broker` has the topic loaded, without storing statistics.
   void mark_loaded(const std::string& broker, TimeMs at);
+  // Records that the complete stats of all brokers lack the topic. Requests its metadata again if that was last
+  // confirmed more than `max_gap` ago.
+  void mark_unloaded(TimeMs at, Duration max_gap);
+  // Records that a topic list contains the topic.
+  void mark_listed(TimeMs at);
+  // Records that a request for the topic has ended. Even a failure changes its refresh interval.
+  void note_request() { change_ = Change::kOther; }
+  // Records that the same responses now give another view, as after a change of the broker's clock.
+  void note_new_context() { change_ = Change::kOther; }
+  // Stores the source of the partitioned shadow topic that this partition belongs to.
+  void set_parent_shadow_source(const std::string& source);
   // Store a stats, internalStats or internal-info response from the poll at `at`.
   void ingest_stats(pulsar::TopicStats response, TimeMs at);
   void ingest_internal_stats(pulsar::InternalStats response, TimeMs at);
   void ingest_info(pulsar::InternalInfo response, TimeMs at);
   // Applies omit_old_ledgers() to the stored responses.
   void drop_old_ledgers();
+  // Returns what has changed since the previous call. A new record has changed.
+  Change take_change() { return std::exchange(change_, Change::kNone); }
   // The packed size of the stats, internalStats and internal-info responses.
   std::size_t inspection_bytes() const {
     return stats.response.packed_bytes() + internal.response.packed_bytes() + info.response.packed_bytes();
@@ -271,6 +286,7 @@ struct ReportedTopic {
 
   static inline const RareTopicState kNoRareState{};
   std::unique_ptr<RareTopicState> rare_;
+  Change change_ = Change::kOther;
 };
 
 // The unpacked responses of one topic. A pointer is null if the entry has no such response.

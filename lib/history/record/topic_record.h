@@ -27,11 +27,17 @@ struct CarryOver {
 struct TopicRecord : ReportedTopic {
   // Tells the CPU that the members which every poll needs will be read soon.
   void prefetch() const {
-    __builtin_prefetch(&changed);
+    __builtin_prefetch(&broker_stats.at_ms);
     __builtin_prefetch(&storage_bytes);
     __builtin_prefetch(&schedule.reason);
     __builtin_prefetch(&history);
     __builtin_prefetch(&carry_over);
+  }
+
+  // Erases the history. The next poll evaluates the topic, because its verdicts rest on that history.
+  void erase_history() {
+    history = {};
+    carry_over = {};
   }
 
   PackedHistory history;     // what earlier polls showed; empty until a response has described the topic

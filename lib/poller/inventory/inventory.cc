@@ -140,12 +140,8 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
 Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
   const auto record = [&](const pulsar::PartitionedMetadata& metadata) {
     state.topic_list_check.ingest_topic_partition_count(route.ns, route.topic, metadata.partitions, state.now);
-    for (auto* entry : state.topics.find_topic_and_partitions(route.topic)) {
-      // Skip the write if the value is unchanged, because mutable_rare() would allocate memory for every partition.
-      if (entry->rare().parent_shadow_source.unpack() == metadata.shadow_source) continue;
-      entry->mutable_rare().parent_shadow_source = metadata.shadow_source;
-      entry->changed = entry->may_need_protection = true;
-    }
+    for (auto* entry : state.topics.find_topic_and_partitions(route.topic))
+      entry->set_parent_shadow_source(metadata.shadow_source);
   };
   // After any HTTP response, wait a day before requesting this partition count again. If there was no response, retry
   // in the next poll.
@@ -392,7 +388,7 @@ void Inventory::ingest_listed_topic(const std::string& topic) {
   };
   if (entry != nullptr || !options().filter.only_topics.empty() || is_events())
     state_.namespace_loads.on_topic_listed(topic);
-  if (entry != nullptr && !std::exchange(entry->listed_ms, state_.now)) entry->changed = true;
+  if (entry != nullptr) entry->mark_listed(state_.now);
 }
 
 void Inventory::end_topic_list(const model::Exchange& exchange, const pulsar::Route& route, bool valid) {

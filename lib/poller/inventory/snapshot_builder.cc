@@ -106,7 +106,7 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
   for (auto* entry : state.topics.entries()) {
     const bool is_segment = !state.scalable.scalable_topic_containing(entry->name).empty();
     if (only_scalable && !is_segment) continue;
-    if (clocks_changed || is_segment) entry->changed = true;
+    if (clocks_changed || is_segment) entry->note_new_context();
     if (entry->ns != current_ns) {
       current_ns = entry->ns;
       found = snapshot.namespaces.find(entry->ns);

@@ -177,14 +177,14 @@ TEST_CASE("restore() replaces the histories of existing records, and keeps what 
   REQUIRE(history.unpack_topic(only_deleted).has_value());
   history::TopicRecord* record = history.table().find(in_both);
   record->backlog_bytes = 500;
-  record->changed = false;
+  record->carry_over.is_healthy = true;
 
   history.restore(earlier.save());
 
   REQUIRE(history.table().find(in_both) == record);
   CHECK(record->history.seen_ms() == kStart);
   CHECK(record->backlog_bytes == 500);
-  CHECK(record->changed);  // its verdicts rest on the replaced history
+  CHECK_FALSE(record->carry_over.is_healthy);  // its verdicts rest on the replaced history
   CHECK(history.table().find(only_monitored) != nullptr);
   CHECK_FALSE(history.unpack_topic(only_monitored).has_value());
   CHECK_FALSE(history.unpack_topic(only_deleted).has_value());

@@ -52,7 +52,7 @@ TEST_CASE("a record that is erased and added again gets its history back, and no
   TopicTable table;
   TopicRecord& first = table.add("orders");
   first.history = packed;
-  first.changed = false;
+  first.take_change();
   first.carry_over.is_healthy = true;
   table.add("without-history");
 
@@ -61,10 +61,10 @@ TEST_CASE("a record that is erased and added again gets its history back, and no
   CHECK(table.find_history("orders") != nullptr);
   CHECK(table.unmonitored().size() == 1);
 
-  const TopicRecord& second = table.add("orders");
+  TopicRecord& second = table.add("orders");
   CHECK(second.history.seen_ms() == 1000);
   CHECK(second.history.message() == packed.message());
-  CHECK(second.changed);
+  CHECK(second.take_change() == tidemark::history::Change::kOther);
   CHECK_FALSE(second.carry_over.is_healthy);
   CHECK(table.unmonitored().empty());
 }

@@ -317,16 +317,7 @@ void TopicCache::mark_unreported_as_unloaded() {
   const Duration max_gap = history::max_monitoring_gap(options_.interval);
   for (auto* entry : entries_.sorted()) {
     if (entry->broker_stats.at_ms == now_ || entry->rare().seen_loaded_ms == now_) continue;
-    if (model::is_scalable(entry->name)) continue;
-    if (!entry->missing_since_ms) entry->missing_since_ms = now_;
-    auto& rare = entry->mutable_rare();
-    // Read the metadata again after a long time without complete broker stats. The topic may have been loaded, consumed
-    // and unloaded in that time, so the history cannot confirm its cursors' ages until that read.
-    const TimeMs last_confirmed_ms = *later_of(rare.missing_ms, entry->missing_since_ms);
-    const Duration gap{now_ - last_confirmed_ms};
-    if (gap > max_gap) rare.info_schedule.forced = true;
-    rare.missing_ms = now_;
-    entry->changed = true;
+    if (!model::is_scalable(entry->name)) entry->mark_unloaded(now_, max_gap);
   }
 }
 

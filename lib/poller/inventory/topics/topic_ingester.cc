@@ -243,8 +243,7 @@ Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar
         is_info && exchange.status == 200 && route.topic == state_.namespace_loads.change_events_topic(route.ns);
     return is_events ? ingest_info(nullptr, exchange, route) : Result<void>{};
   }
-  // Mark the topic as changed even if the request failed, because a failure changes its refresh interval.
-  entry->changed = true;
+  entry->note_request();
   if (exchange.status != 200) {
     ingest_failure(*entry, exchange, route.endpoint);
     return {};

@@ -11,8 +11,6 @@ void TopicViews::reset(AssembleContext context) {
 }
 
 std::size_t TopicViews::add(TopicRecord& record) {
-  // Responses that no broker has confirmed in this poll grow older, which is a change too.
-  if (record.broker_stats.at_ms != context_.now) record.changed = true;
   records_.push_back(&record);
   return records_.size() - 1;
 }

@@ -51,6 +51,31 @@ void ingest_all(TopicRecord& entry, TimeMs now) {
 
 }  // namespace
 
+TEST_CASE("a record reports its largest change once") {
+  using history::Change;
+  TopicRecord entry = orders();
+  TimeMs now = kStart;
+  const auto report = [&](int consumers, std::int64_t messages_in) {
+    pulsar::BrokerStatsTopic stats = summary_of({{.consumers = consumers}});
+    stats.publishers = 1;
+    stats.messages_in = messages_in;
+    entry.ingest_broker_stats(stats, "broker-0:8080", now += kMinute);
+  };
+  report(/*consumers=*/1, /*messages_in=*/10);
+  entry.mark_listed(now);
+  CHECK(entry.take_change() == Change::kOther);
+  report(/*consumers=*/1, /*messages_in=*/10);
+  entry.mark_listed(now);
+  CHECK(entry.take_change() == Change::kNone);
+  report(/*consumers=*/1, /*messages_in=*/20);
+  CHECK(entry.take_change() == Change::kTraffic);
+  report(/*consumers=*/2, /*messages_in=*/30);
+  report(/*consumers=*/2, /*messages_in=*/40);
+  CHECK(entry.take_change() == Change::kOther);
+  entry.mark_unloaded(now + kMinute, /*max_gap=*/Duration{kHour});
+  CHECK(entry.take_change() == Change::kOther);
+}
+
 TEST_CASE("an offload counts as failed until a later one succeeds, also in polls that read only broker stats") {
   const auto has_failed = [](OptionalTime offloaded_ms, OptionalTime failed_ms) {
     pulsar::TopicStats stats;
