@@ -115,10 +115,10 @@ class AllTopicsEvaluator {
 
     if (!has_new_samples && !has_findings)
       record.carry_over = healthy_.prepare(view_, evaluator_.result(), unpacked.topic);
-    // The verdicts of a healthy topic have all that is current about its cursors. They point into `view_.cursors`.
-    if (record.carry_over.is_healthy) view_.cursors.swap(omitted_cursors_);
-    record.result = builder_.add(evaluator_.result(), std::move(view_));
-    if (record.carry_over.is_healthy) view_.cursors.swap(omitted_cursors_);
+    // The verdicts of a healthy topic have all that is current about its cursors.
+    using results::StoredView;
+    const StoredView stored = record.carry_over.is_healthy ? StoredView::kWithoutCursors : StoredView::kWhole;
+    record.result = builder_.add(evaluator_.result(), std::move(view_), stored);
   }
 
   // Lets the forecast record samples of `view_`. Returns whether it did.
@@ -138,8 +138,7 @@ class AllTopicsEvaluator {
   TopicEvaluator evaluator_;
   HealthyTopics healthy_;
   results::Builder builder_;
-  model::TopicView view_;                           // of the current topic
-  std::vector<model::CursorView> omitted_cursors_;  // empty between topics
+  model::TopicView view_;  // of the current topic
 };
 
 void add_deleted_topics(const model::Snapshot& snapshot, history::History& history, results::Evaluation& evaluation) {

@@ -43,14 +43,14 @@ void Builder::add(TopicRow row) {
   rows_.push_back(std::move(row));
 }
 
-const TopicRow& Builder::add(Topic& topic, model::TopicView&& view) {
+const TopicRow& Builder::add(Topic& topic, model::TopicView&& view, StoredView stored) {
   assert(std::ranges::is_sorted(topic.cursors, {}, &model::CursorVerdict::cursor));
   Totals& totals = topic.totals;
   totals.pinned = PinnedTotals::of_topic(topic.cursors);
   totals.subscriptions = {};
   for (const model::CursorVerdict& cursor : topic.cursors) totals.subscriptions.add(cursor);
   totals.cursors = totals.subscriptions.by_state;
-  add(TopicRow(topic, std::move(view), out_.at_ms));
+  add(TopicRow(topic, std::move(view), out_.at_ms, stored));
   return rows_.back();
 }
 

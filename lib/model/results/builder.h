@@ -19,7 +19,7 @@ class Builder {
   // Adds a topic that is already packed.
   void add(TopicRow row);
   // Completes `topic.totals` from its cursors, and adds the topic. The result is valid until the next topic is added.
-  const TopicRow& add(Topic& topic, model::TopicView&& view);
+  const TopicRow& add(Topic& topic, model::TopicView&& view, StoredView stored = StoredView::kWhole);
   // Stores the topics, the totals and the coverage in the evaluation.
   void finish(const model::Snapshot& snapshot) &&;
 

@@ -150,7 +150,8 @@ void erase_repeated_names(const Topic& topic, model::TopicView& view) {
 }  // namespace
 
 // The fields are ordered so that the cheaper reads can stop early.
-TopicRow::TopicRow(const Topic& topic, model::TopicView&& view, TimeMs evaluated_ms) : flags_(TopicFlags::of(topic)) {
+TopicRow::TopicRow(const Topic& topic, model::TopicView&& view, TimeMs evaluated_ms, StoredView stored)
+    : flags_(TopicFlags::of(topic)) {
   thread_local ByteWriter out;
   out.clear();
   out.write(topic.name);
@@ -163,6 +164,7 @@ TopicRow::TopicRow(const Topic& topic, model::TopicView&& view, TimeMs evaluated
   out.write(topic.has_own_projection);
   if (topic.projection) out.write(*topic.projection);
   const auto view_offset = static_cast<ViewOffset>(out.bytes().size());
+  if (stored == StoredView::kWithoutCursors) view.cursors.clear();
   erase_repeated_names(topic, view);
   out.write(view);
   std::memcpy(out.extend(sizeof view_offset), &view_offset, sizeof view_offset);

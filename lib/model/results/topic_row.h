@@ -12,15 +12,17 @@
 
 namespace tidemark::results {
 
+enum class StoredView : std::uint8_t { kWhole, kWithoutCursors };
+
 // The packed result of one topic's evaluation. Copies share their bytes, also between threads.
 // All names that a row returns are valid as long as the row or a copy of it exists.
 class TopicRow {
  public:
   TopicRow() = default;  // of a topic that was not evaluated; it cannot be read
   // Packs the result of the poll at `evaluated_ms`, and the view from which it was computed. Erases the names in
-  // `view`, because a row stores each name once. If `view` has no cursors, unpack_view() gives it those of `topic`,
-  // with their consumers and backlogs.
-  TopicRow(const Topic& topic, model::TopicView&& view, TimeMs evaluated_ms);
+  // `view`, because a row stores each name once. If the stored view has no cursors, unpack_view() gives it those of
+  // `topic`, with their consumers and backlogs.
+  TopicRow(const Topic& topic, model::TopicView&& view, TimeMs evaluated_ms, StoredView stored = StoredView::kWhole);
 
   std::string_view name() const;
   std::size_t packed_bytes() const { return bytes_.view().size() + totals_.view().size(); }
