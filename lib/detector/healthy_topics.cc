@@ -195,9 +195,7 @@ history::CarryOver HealthyTopics::prepare(const model::TopicView& view, const re
   known.max_backlog_bits = max_backlog_bits(snapshot_, view);
   known.listed_bytes = static_cast<float>(std::min(view.ledgers.sums().bytes, kMaxTopicBytes));
   known.acknowledged_cause = cause_by_policy(snapshot_, view);
-  const std::int64_t write_quorum = model::effective_write_quorum(snapshot_, view).value.value_or(1);
-  constexpr std::uint16_t kFiveBits = 31;
-  known.copies = static_cast<std::uint16_t>(model::size_on_disk(/*bytes=*/1, /*entries=*/0, write_quorum)) & kFiveBits;
+  known.copies = model::copies_on_disk(model::effective_write_quorum(snapshot_, view).value.value_or(1));
   known.has_uncounted_cursor =
       std::ranges::any_of(view.cursors, std::logical_not{}, &model::CursorView::backlog_entries);
 

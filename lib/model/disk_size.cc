@@ -7,9 +7,13 @@
 
 namespace tidemark::model {
 
-std::int64_t size_on_disk(std::int64_t bytes, double entries, std::int64_t write_quorum) {
+std::uint8_t copies_on_disk(std::int64_t write_quorum) {
   constexpr std::int64_t kMaxCopies = 16;
-  const double copies = static_cast<double>(std::clamp<std::int64_t>(write_quorum, 1, kMaxCopies));
+  return static_cast<std::uint8_t>(std::clamp<std::int64_t>(write_quorum, 1, kMaxCopies));
+}
+
+std::int64_t size_on_disk(std::int64_t bytes, double entries, std::int64_t write_quorum) {
+  const double copies = copies_on_disk(write_quorum);
   const double data_bytes = static_cast<double>(bytes);
   // Pulsar's own metadata makes even an empty message about as large as the header, so more entries are implausible.
   const double header_bytes = std::min(entries * static_cast<double>(kEntryHeaderBytes), data_bytes);

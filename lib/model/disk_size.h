@@ -14,6 +14,9 @@ namespace tidemark::model {
 // The entry's size (4 bytes), its ledger ID, entry ID, last confirmed entry and ledger length (8 each), and a CRC32C.
 inline constexpr std::int64_t kEntryHeaderBytes = 40;
 
+// Returns the write quorum, limited to a plausible range.
+std::uint8_t copies_on_disk(std::int64_t write_quorum);
+
 // Returns the disk space of `entries` entries that have `bytes` in total.
 std::int64_t size_on_disk(std::int64_t bytes, double entries, std::int64_t write_quorum);
 

@@ -13,8 +13,8 @@ struct CarryOver {
   float listed_bytes = 0;  // the size in the last ledger list; see model::size_on_disk()
   model::Cause acknowledged_cause = model::Cause::kUnread;
   std::uint8_t max_backlog_bits = 0;  // a backlog size with more binary digits may be near a quota
-  std::uint16_t copies : 5 = 1;
-  std::uint16_t phase : 7 = 0;       // spreads the periodic evaluations of all topics over time
+  std::uint8_t copies = 1;
+  std::uint8_t phase = 0;            // spreads the periodic evaluations of all topics over time
   bool is_healthy : 1 = false;       // if false, every poll evaluates the topic
   bool follows_traffic : 1 = false;  // the totals can be updated from the record's counters
   bool affects_forecast : 1 = false;
