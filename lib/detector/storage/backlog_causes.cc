@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
+#include <string_view>
 #include <utility>
 
+#include "base/lookup.h"
 #include "base/time.h"
 #include "detector/forecast/topic_projection.h"
 #include "detector/storage/topic_storage.h"
@@ -73,7 +76,8 @@ class BacklogDivider {
   BacklogDivider(const EvaluatedTopic& c, results::Topic& topic, const CursorVerdict& slowest)
       : c_(c), topic_(topic), slowest_(slowest), left_(std::exchange(stored()[unassigned_cause(slowest)], 0)) {}
 
-  void divide() && {
+  // Returns the bytes that each cursor with a named cause holds, by name.
+  std::map<std::string_view, std::int64_t> divide() && {
     const std::int64_t retained = bytes_that_retention_keeps();
     stored()[Cause::kRetainedBacklog] += retained;
     left_ -= retained;
@@ -82,6 +86,7 @@ class BacklogDivider {
       give(*next, std::min(bytes_left_without(results::lacks_consumer), pinned - retained));
     }
     give(slowest_, left_);
+    return std::move(held_);
   }
 
  private:
@@ -118,13 +123,14 @@ class BacklogDivider {
     if (bytes <= 0) return;
     left_ -= bytes;
     stored()[has_named_cause(cursor) ? cursor.cause : unassigned_cause(cursor)] += bytes;
-    if (has_named_cause(cursor)) topic_.cursors.begin()[&cursor - topic_.cursors.data()].held = model::HeldBytes{bytes};
+    if (has_named_cause(cursor)) held_[cursor.cursor] = bytes;
   }
 
   const EvaluatedTopic& c_;
   results::Topic& topic_;
   const CursorVerdict& slowest_;
   std::int64_t left_;  // the backlog that has no cause yet
+  std::map<std::string_view, std::int64_t> held_;
 };
 
 }  // namespace
@@ -141,9 +147,10 @@ void assign_backlog(const EvaluatedTopic& c, std::span<const model::Finding> fin
   if (const CursorVerdict* slowest = has_holder ? slowest_cursor(topic.cursors) : nullptr;
       slowest != nullptr && has_named_cause(*slowest)) {
     topic.totals.pinned = results::PinnedTotals::of_topic(topic.cursors);
-    BacklogDivider(c, topic, *slowest).divide();
+    const auto held = BacklogDivider(c, topic, *slowest).divide();
     for (CursorVerdict& cursor : topic.cursors) {
-      if (cursor.held) cursor.held = model::HeldBytes{cursor.held->bytes, totals.disk_bytes_of(cursor.held->bytes)};
+      if (const auto* bytes = find_value(held, cursor.cursor))
+        cursor.held = model::HeldBytes{*bytes, totals.disk_bytes_of(*bytes)};
     }
   }
   if (!c.topic.last_offload_failed) return;
