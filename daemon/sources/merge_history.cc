@@ -12,16 +12,16 @@ void shift_topics(std::vector<history::SavedTopic>& topics, Duration by) {
   if (std::chrono::abs(by) < std::chrono::seconds{2}) return;  // within the precision of the brokers' Date headers
   history::Topic unpacked;
   for (history::SavedTopic& topic : topics) {
-    topic.history.unpack(unpacked, by);
-    topic.history = history::PackedHistory(unpacked);
+    history::unpack(topic.history, unpacked, by);
+    topic.history = history::pack(unpacked);
   }
 }
 
 history::PackedHistory with_withheld_fields(const history::PackedHistory& recent, const history::PackedHistory& older) {
   history::Topic topic;
   history::Topic other;
-  recent.unpack(topic);
-  older.unpack(other);
+  history::unpack(recent, topic);
+  history::unpack(older, other);
   for (auto& [name, cursor] : topic.cursors) {
     const auto shown = cursor.consumers.last();
     const history::CursorHistory* same_cursor = other.find(name);
@@ -29,7 +29,7 @@ history::PackedHistory with_withheld_fields(const history::PackedHistory& recent
     const auto whole = same_cursor->consumers.last();
     if (whole && whole->name == shown->name) cursor.consumers.replace_last_consumer(*whole);
   }
-  return history::PackedHistory(topic);
+  return history::pack(topic);
 }
 
 }  // namespace
@@ -65,7 +65,7 @@ std::set<std::string, std::less<>> topics_with_withheld_consumers(const history:
     return consumer && consumer->has_withheld_fields;
   };
   for (const history::SavedTopic& saved : history.topics) {
-    saved.history.unpack(topic);
+    history::unpack(saved.history, topic);
     if (std::ranges::any_of(topic.cursors, lacks_fields)) names.emplace(saved.name());
   }
   return names;

@@ -35,7 +35,7 @@ void History::PollUpdater::store(TopicRecord& record) {
   // The rule held_without_cursor gives the broker two retention checks to delete the ledgers of a deleted cursor.
   const std::chrono::seconds two_checks{2 * model::retention_check_seconds(snapshot_)};
   history_.drop_cursors(unpacked_topic_.cursors, snapshot_.at_ms, two_checks);
-  record.history = PackedHistory(unpacked_topic_);
+  record.history = pack(unpacked_topic_);
 }
 
 void History::PollUpdater::find_cursors(const model::TopicView& topic) {
@@ -128,7 +128,7 @@ void History::PollUpdater::update_last_consumer(const model::CursorView& cursor,
 
 History::OpenTopic History::PollUpdater::observe(const TopicRecord& record, const model::TopicView& topic) {
   has_history_ = !record.history.empty() || !topic.cursors.empty() || topic.has_size();
-  record.history.unpack(unpacked_topic_);
+  unpack(record.history, unpacked_topic_);
   add_new_cursors(topic);
   const bool had_gap = follows_gap();
   unpacked_topic_.topic_level.observe(topic, history_.options_.lag_window, 2 * snapshot_.interval);
@@ -172,8 +172,8 @@ void History::shift(Duration by) {
   series_.shift(by);
   Topic open;
   table_.for_each_history([&](std::string_view /*topic*/, PackedHistory& packed) {
-    packed.unpack(open, by);
-    packed = PackedHistory(open);
+    unpack(packed, open, by);
+    packed = pack(open);
   });
 }
 
@@ -185,12 +185,12 @@ void History::erase_unwanted_consumer_data() {
   };
   Topic open;
   table_.for_each_history([&](std::string_view /*topic*/, PackedHistory& packed) {
-    packed.unpack(open);
+    unpack(packed, open);
     const std::int64_t erasures_before = consumer_erasures_;
     for (auto& [name, cursor] : open.cursors) {
       if (erase(cursor.consumers)) ++consumer_erasures_;
     }
-    if (consumer_erasures_ != erasures_before) packed = PackedHistory(open);
+    if (consumer_erasures_ != erasures_before) packed = pack(open);
   });
 }
 
@@ -198,7 +198,7 @@ std::optional<Topic> History::unpack_topic(std::string_view topic) const {
   const PackedHistory* packed = table_.find_history(topic);
   if (packed == nullptr) return std::nullopt;
   Topic open;
-  packed->unpack(open);
+  unpack(*packed, open);
   return open;
 }
 
@@ -219,10 +219,10 @@ void History::for_each_missing(TimeMs now, const std::function<void(std::string_
     // The visit may mark a cursor as deleted, which is then kept for kReportRemovedFor more.
     const Duration missing{now - packed.seen_ms()};
     if (packed.seen_ms() == now || missing >= 2 * kReportRemovedFor) return;
-    packed.unpack(open);
+    unpack(packed, open);
     if (missing < kReportRemovedFor) visit(topic, open);
     drop_cursors(open.cursors, now, /*min_time=*/Duration{0});
-    packed = PackedHistory(open);
+    packed = pack(open);
   });
 }
 

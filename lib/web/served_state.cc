@@ -43,13 +43,13 @@ void write_history(const ServedState& state, const inventory::Filter& places, Au
   history::Topic topic;
   for (const history::SavedTopic& one : saved.topics) {
     if (!places.matches_topic(std::string(one.name()))) continue;
-    one.history.unpack(topic);
+    history::unpack(one.history, topic);
     const history::TopicOwners owners = resolve_owners(state, one.name(), topic);
     if (audience == Audience::kTrusted) {
       writer.write_topic(one.name(), one.history, owners);
     } else {
       withhold_private_fields(topic);
-      writer.write_topic(one.name(), history::PackedHistory(topic), owners);
+      writer.write_topic(one.name(), history::pack(topic), owners);
     }
   }
 }

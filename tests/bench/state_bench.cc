@@ -85,7 +85,7 @@ int main(int argc, char** argv) {
   history::StateSnapshot snapshot;
   std::size_t message_bytes = 0;
   for (std::size_t i = 0; i < topics; ++i) {
-    const history::PackedHistory packed(healthy_topic());
+    const history::PackedHistory packed = history::pack(healthy_topic());
     message_bytes += packed.message().size();
     snapshot.history.topics.push_back({"persistent://acme/shop/orders-" + std::to_string(10'000'000 + i), packed});
   }
@@ -93,8 +93,8 @@ int main(int argc, char** argv) {
   measure("unpack and pack", topics, [&] {
     history::Topic topic;
     for (history::SavedTopic& saved : snapshot.history.topics) {
-      saved.history.unpack(topic);
-      saved.history = history::PackedHistory(topic);
+      history::unpack(saved.history, topic);
+      saved.history = history::pack(topic);
     }
   });
   state_file::StateFile file({.path = folder / "bench.state", .max_bytes = INT64_MAX});

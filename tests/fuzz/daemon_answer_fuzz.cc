@@ -23,7 +23,7 @@ void check_answer(std::string_view bytes) {
     return require(code == Errc::kMalformed || code == Errc::kTooLarge, "a damaged answer has another error");
   }
   history::Topic topic;
-  for (const history::SavedTopic& saved : answer->history.topics) saved.history.unpack(topic);
+  for (const history::SavedTopic& saved : answer->history.topics) history::unpack(saved.history, topic);
 
   const Result<config::Settings> rules = config::parse_rules(answer->profile.rules, "http://broker:8080");
   if (!rules || rules->clusters.size() != 1) return require(!rules, "the rules have several clusters");

@@ -22,7 +22,7 @@ void check_restored(history::StateSnapshot snapshot) {
   snapshot.history.series.for_each([](std::string_view, const history::Series& series) { (void)series.points(); });
   history::Topic topic;
   for (const history::SavedTopic& saved : snapshot.history.topics) {
-    saved.history.unpack(topic);
+    history::unpack(saved.history, topic);
     for (const auto& [name, cursor] : topic.cursors) {
       require(topic.find(name) == &cursor, "a restored cursor cannot be found by name");
       (void)cursor.consumers.last();

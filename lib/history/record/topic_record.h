@@ -2,8 +2,8 @@
 
 #include <cstdint>
 
+#include "history/record/packed_history.h"
 #include "history/record/reported_topic.h"
-#include "history/state/packed_history.h"
 #include "model/results/topic_row.h"
 
 namespace tidemark::history {

@@ -17,28 +17,21 @@ state::Topic& reused_topic_message() {
 
 }  // namespace
 
-PackedHistory::PackedHistory(const Topic& topic)
-    : seen_ms_(topic.topic_level.seen_ms.value_or(0)), cursors_(topic.cursors.size()) {
+PackedHistory pack(const Topic& topic) {
   state::Topic& saved = reused_topic_message();
   to_message(topic, saved);
   thread_local std::string buffer;
   if (!saved.SerializeToString(&buffer)) throw std::length_error("the history of a topic exceeds 2 GB");
-  message_ = model::SharedBytes(buffer);
+  return {buffer, topic.topic_level.seen_ms.value_or(0), topic.cursors.size()};
 }
 
-std::size_t PackedHistory::bytes() const {
-  constexpr std::size_t kAllocationOverheadBytes = 24;
-  if (empty()) return 0;
-  return sizeof(PackedHistory) + kAllocationOverheadBytes + message().size();
-}
-
-void PackedHistory::unpack(Topic& topic, Duration shift) const {
+void unpack(const PackedHistory& packed, Topic& topic, Duration shift) {
   state::Topic& saved = reused_topic_message();
-  const std::string_view serialized = message();
-  // The constructor wrote these bytes. Those of a state file are converted when the file is read.
+  const std::string_view serialized = packed.message();
+  // pack() wrote these bytes. Those of a state file are converted when the file is read.
   if (!saved.ParseFromArray(serialized.data(), static_cast<int>(serialized.size())))
     throw std::logic_error("the packed history of a topic cannot be parsed");
-  from_message(saved, seen_ms_, shift, topic);
+  from_message(saved, packed.seen_ms(), shift, topic);
 }
 
 }  // namespace tidemark::history

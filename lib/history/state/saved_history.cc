@@ -29,9 +29,9 @@ std::size_t SavedHistory::bytes() const {
 void SavedHistory::mark_crash() {
   Topic unpacked;
   for (SavedTopic& topic : topics) {
-    topic.history.unpack(unpacked);
+    unpack(topic.history, unpacked);
     for (auto& [name, cursor] : unpacked.cursors) cursor.coverage.follows_crash = true;
-    topic.history = PackedHistory(unpacked);
+    topic.history = pack(unpacked);
   }
 }
 

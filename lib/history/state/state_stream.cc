@@ -147,7 +147,7 @@ class SnapshotBuilder {
     for (std::size_t i = 1; i < topic_.cursors.size(); ++i) {
       if (topic_.cursors[i - 1].first >= topic_.cursors[i].first) return false;
     }
-    SavedTopic saved(name, PackedHistory(topic_));
+    SavedTopic saved(name, pack(topic_));
     const auto is_ok = [](const auto& cursor) { return cursor.second.verdict.state == model::State::kOk; };
     const bool is_healthy = std::ranges::all_of(topic_.cursors, is_ok);
     const std::size_t needed = memory_of(saved);

@@ -6,6 +6,7 @@
 
 #include "base/log.h"
 #include "base/text/escape.h"
+#include "history/state/packed_history.h"
 #include "poller/inventory/ledger_audit.h"
 #include "poller/inventory/snapshot_builder.h"
 #include "pulsar/broker_stats_reader.h"
@@ -230,7 +231,7 @@ void Inventory::restore_topics_if(
     const auto& [topic, packed] = *next;
     ++next;  // a topic leaves the map when it gets a record
     if (!is_wanted(topic, packed)) continue;
-    packed.unpack(unpacked);
+    history::unpack(packed, unpacked);
     RestoredTopic restored = summarize_history(topic, unpacked);
     if (model::is_scalable(restored.name)) {
       state_.scalable.restore(std::move(restored));

@@ -67,7 +67,7 @@ void add_topic(history::StateSnapshot& state, const std::string& name, TimeMs se
   history::Topic topic;
   topic.topic_level.seen_ms = seen_ms;
   topic.cursors.emplace_back("billing", history::CursorHistory{}).second.consumers.replace_last_consumer(consumer);
-  state.history.topics.emplace_back(name, history::PackedHistory(topic));
+  state.history.topics.emplace_back(name, history::pack(topic));
 }
 
 TEST_CASE("merged histories keep the most recent topic, on one clock, with the fields that a file has") {
@@ -85,7 +85,7 @@ TEST_CASE("merged histories keep the most recent topic, on one clock, with the f
   REQUIRE(port.history.topics.size() == 3);
   for (const history::SavedTopic& saved : port.history.topics) {
     history::Topic topic;
-    saved.history.unpack(topic);
+    history::unpack(saved.history, topic);
     CHECK(saved.history.seen_ms() == (saved.name() == "b" ? kNow : kNow - 60'000));
     CHECK(topic.find("billing")->consumers.last()->address == whole.address);
   }

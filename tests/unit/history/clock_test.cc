@@ -76,7 +76,7 @@ TEST_CASE("all stored timestamps are shifted when the local clock jumps forward"
   right.for_each_packed([&](std::string_view name, const history::PackedHistory& topic) {
     ++topics;
     history::Topic expected;
-    topic.unpack(expected);
+    history::unpack(topic, expected);
     const auto other = set.unpack_topic(name);
     REQUIRE(other.has_value());
     CHECK(other->topic_level.seen_ms == expected.topic_level.seen_ms);

@@ -35,9 +35,9 @@ struct Daemon {
     topic.topic_level.seen_ms = *cursor.lifetime.seen_ms;
     topic.cursors = {{"sub", cursor}};
     history::SavedHistory saved;
-    saved.topics = {{seen.topic.name, history::PackedHistory(topic)}};
+    saved.topics = {{seen.topic.name, history::pack(topic)}};
     if (has_crashed) saved.mark_crash();
-    saved.topics[0].history.unpack(topic);
+    history::unpack(saved.topics[0].history, topic);
     cursor = topic.cursors[0].second;
   }
 };

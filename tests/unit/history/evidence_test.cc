@@ -153,7 +153,7 @@ TEST_CASE("ActivityEvidence survives a packing round trip") {
     history::Topic topic;
     topic.topic_level.seen_ms = kNow;
     topic.cursors.emplace_back().second.evidence = facts.merged();
-    history::PackedHistory(topic).unpack(topic);
+    history::unpack(history::pack(topic), topic);
     REQUIRE(topic.cursors.at(0).second.evidence == facts.merged());
   }
 }

@@ -106,7 +106,7 @@ history::Topic topic_with(const CursorHistory& cursor) {
 
 CursorHistory after_round_trip(const CursorHistory& cursor) {
   history::Topic topic;
-  history::PackedHistory(topic_with(cursor)).unpack(topic);
+  history::unpack(history::pack(topic_with(cursor)), topic);
   return topic.cursors.at(0).second;
 }
 
@@ -163,24 +163,24 @@ TEST_CASE("every state and protection survives a round trip") {
 }
 
 TEST_CASE("an unchanged healthy topic packs to the same few bytes in every poll") {
-  history::PackedHistory packed(healthy_topic(/*polls=*/2));
+  history::PackedHistory packed = history::pack(healthy_topic(/*polls=*/2));
   const history::Topic later = healthy_topic(/*polls=*/10);
   CHECK(packed.message().size() < 40);
-  CHECK(packed.message() == history::PackedHistory(later).message());
+  CHECK(packed.message() == history::pack(later).message());
 
   const history::PackedHistory copy = packed;
   packed.mark_seen(*later.topic_level.seen_ms);
   history::Topic unpacked;
-  packed.unpack(unpacked);
+  history::unpack(packed, unpacked);
   CHECK(unpacked.cursors == later.cursors);
   CHECK(copy.seen_ms() == kStart + kMinute);
 }
 
 TEST_CASE("unpacking leaves nothing of the previous topic") {
   history::Topic topic = healthy_topic(/*polls=*/2);
-  history::PackedHistory(topic_with({})).unpack(topic);
+  history::unpack(history::pack(topic_with({})), topic);
   CHECK(topic.cursors.at(0).second == CursorHistory{});
-  history::PackedHistory().unpack(topic);
+  history::unpack(history::PackedHistory(), topic);
   CHECK(topic.cursors.empty());
   CHECK(topic.topic_level == history::TopicHistory{});
 }

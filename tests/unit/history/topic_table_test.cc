@@ -18,13 +18,7 @@ using tidemark::history::TopicTable;
 
 namespace {
 
-// Returns a history with one cursor.
-PackedHistory history_seen_at(TimeMs seen_ms) {
-  tidemark::history::Topic topic;
-  topic.topic_level.seen_ms = seen_ms;
-  topic.cursors.emplace_back("sub", tidemark::history::CursorHistory{});
-  return PackedHistory(topic);
-}
+PackedHistory history_seen_at(TimeMs seen_ms) { return {"opaque bytes", seen_ms, /*cursors=*/1}; }
 
 }  // namespace
 

@@ -28,7 +28,7 @@ history::StateSnapshot sample_snapshot() {
   history::StateSnapshot snapshot{.history = {}, .poll_ms = kLastNightlyPoll, .cluster = "blue", .version = "1.0.0"};
   history::SavedHistory& saved = snapshot.history;
   saved.clock = {.at_ms = kLastNightlyPoll, .ahead = Duration{-1500}};
-  saved.topics = {{kTopicName, history::PackedHistory(nightly_job_topic())}};
+  saved.topics = {{kTopicName, history::pack(nightly_job_topic())}};
   for (int hour = 0; hour <= 3; ++hour)
     saved.series.add("sample", kStart + hour * kHour, 1000 * hour, Duration{history::Series::kSlots * kHour});
 

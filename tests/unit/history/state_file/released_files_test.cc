@@ -41,8 +41,8 @@ std::string restore_and_save(const std::filesystem::path& path) {
   REQUIRE(loaded.snapshot);
   history::Topic topic;
   for (history::SavedTopic& saved : loaded.snapshot->history.topics) {
-    saved.history.unpack(topic);
-    saved.history = history::PackedHistory(topic);
+    history::unpack(saved.history, topic);
+    saved.history = history::pack(topic);
   }
   std::string bytes;
   history::write_state_stream(*loaded.snapshot, [&](std::string_view part) {

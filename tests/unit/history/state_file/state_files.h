@@ -56,7 +56,7 @@ inline state_file::StateFile::Options options(const std::string& path, std::int6
 
 inline history::Topic unpacked(const history::SavedTopic& saved) {
   history::Topic topic;
-  saved.history.unpack(topic);
+  history::unpack(saved.history, topic);
   return topic;
 }
 

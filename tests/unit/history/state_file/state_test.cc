@@ -155,7 +155,7 @@ TEST_CASE("a partial restore prefers the topics with a subscription that is not 
   const auto add = [&](const std::string& name, model::State state) {
     history::Topic topic;
     topic.cursors.emplace_back("billing", history::CursorHistory{}).second.verdict.state = state;
-    saved.history.topics.emplace_back("persistent://acme/shop/" + name, history::PackedHistory(topic));
+    saved.history.topics.emplace_back("persistent://acme/shop/" + name, history::pack(topic));
   };
   for (int i = 100; i < 200; ++i) add(std::to_string(i), i % 10 == 9 ? model::State::kAbandoned : model::State::kOk);
   const Recorded recorded;

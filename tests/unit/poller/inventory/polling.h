@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "history/state/packed_history.h"
 #include "history/topic/topic.h"
 #include "poller/inventory/inventory.h"
 #include "support/catch.h"
@@ -109,7 +110,7 @@ inline void add_saved_topic(history::TopicTable& table, const history::RestoredT
     if (has_finding) cursor.verdict.state = model::State::kAbandoned;
     topic.cursors.emplace_back(name, std::move(cursor));
   }
-  table.unmonitored().emplace(saved.name, history::PackedHistory(topic));
+  table.unmonitored().emplace(saved.name, history::pack(topic));
 }
 
 inline const model::TopicView* find(const Poll& snapshot, const std::string& name) {

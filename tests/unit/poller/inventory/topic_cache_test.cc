@@ -1,5 +1,6 @@
 // Tests when broker stats prove that a topic is unloaded, and the capacity limit of the topic cache.
 
+#include "history/state/packed_history.h"
 #include "model/policies.h"
 #include "unit/poller/inventory/polling.h"
 
@@ -460,7 +461,7 @@ TEST_CASE("a scalable topic keeps its history when it disappears and returns") {
   history::Topic topic;
   topic.topic_level.seen_ms = kStart;
   topic.cursors.emplace_back("sub", history::CursorHistory{});
-  const history::PackedHistory packed(topic);
+  const history::PackedHistory packed = history::pack(topic);
   fixture.table.find(kScalable)->history = packed;
 
   CHECK(fixture.cache.set_scalable_topics({}).empty());
