@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "base/wrapping_add.h"
 #include "history/cursor/source.h"
-#include "history/wrapping_add.h"
 
 namespace tidemark::cleanup {
 namespace {
@@ -33,7 +33,7 @@ RecordedActivity::RecordedActivity(history::History& history) : poll_ms_(history
 }
 
 void RecordedActivity::add(const RecordedActivity& other) {
-  poll_ms_ = history::wrapping_add(poll_ms_, 1, other.poll_ms_);
+  poll_ms_ = wrapping_add(poll_ms_, 1, other.poll_ms_);
   for (const auto& [partition, uses] : other.by_partition_) {
     for (const auto& [subscription, use] : uses) {
       Use& known = by_partition_[partition][subscription];

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "history/topic/growth.h"
+#include "history/record/storage_growth.h"
 
 namespace tidemark::history {
 namespace {

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "base/name_lookup.h"
-#include "history/topic/growth.h"
+#include "history/record/storage_growth.h"
 #include "history/topic/in_flight.h"
 #include "model/names.h"
 

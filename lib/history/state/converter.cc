@@ -5,11 +5,11 @@
 #include <limits>
 #include <memory>
 
+#include "base/wrapping_add.h"
 #include "history/series/series.h"
 #include "history/state/saved_enums.h"
 #include "history/state/state.pb.h"
 #include "history/topic/topic.h"
-#include "history/wrapping_add.h"
 
 namespace tidemark::history {
 namespace {

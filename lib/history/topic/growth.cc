@@ -2,25 +2,11 @@
 
 #include <algorithm>
 
-#include "history/wrapping_add.h"
+#include "base/wrapping_add.h"
+#include "history/record/storage_growth.h"
 
 namespace tidemark::history {
 namespace {
-
-// Storage may grow 10% more than the published bytes, to allow for writes in flight.
-constexpr double kMaxGrowthPerPublishedByte = 1.1;
-
-// Maximum bytes that brokerEntryMetadataInterceptors add per entry: 6 for framing, 7 for the time and 7 for the index.
-constexpr std::int64_t kMaxEntryMetadataBytes = 20;
-
-// Returns an upper bound on the storage used by the messages published since the topic was loaded.
-std::int64_t max_published_bytes(const model::TopicView& topic) {
-  return wrapping_add(*topic.bytes_in, kMaxEntryMetadataBytes, topic.messages_in.value_or(0));
-}
-
-bool is_excess_growth(std::int64_t grown, std::int64_t published) {
-  return grown > 0 && static_cast<double>(grown) > kMaxGrowthPerPublishedByte * static_cast<double>(published);
-}
 
 // True if the topic has stayed loaded since `at`. A reload would have reopened its cursors and created a new ledger.
 bool loaded_since(const model::TopicView& topic, OptionalTime at) {
@@ -36,10 +22,6 @@ bool may_be_outdated(const model::TopicView& topic) {
 }
 
 }  // namespace
-
-bool explains_growth(std::int64_t messages, std::int64_t published_bytes, std::int64_t grown_bytes) {
-  return !is_excess_growth(grown_bytes, wrapping_add(published_bytes, kMaxEntryMetadataBytes, messages));
-}
 
 std::int64_t Growth::growth_since_baseline() const { return wrapping_add(newest_.total, -1, baseline_.total); }
 std::int64_t Growth::published_since_baseline() const {
@@ -61,7 +43,7 @@ void Growth::skip_interval(const Sample& now) {
 void Growth::observe(const model::TopicView& topic, Duration window, Duration max_gap) {
   const OptionalTime at = later_of(topic.broker_stats_at_ms, topic.stats_at_ms);
   if (!topic.total_bytes || !topic.bytes_in || !is_newer(at, newest_.at)) return;
-  const Sample now{at, *topic.total_bytes, max_published_bytes(topic)};
+  const Sample now{at, *topic.total_bytes, max_stored_bytes(topic.messages_in.value_or(0), *topic.bytes_in)};
   if (now.total < newest_.total && may_be_outdated(topic)) return;
   const bool read = is_at_or_before(at, topic.internal_stats_at_ms + max_gap);
   const bool continuous = is_at_or_before(at, newest_.at + max_gap) || (read && loaded_since(topic, newest_.at));

@@ -9,9 +9,6 @@
 
 namespace tidemark::history {
 
-// True if `messages` with `published_bytes` explain that a topic has grown by `grown_bytes`. Thread-safe.
-bool explains_growth(std::int64_t messages, std::int64_t published_bytes, std::int64_t grown_bytes);
-
 // Detects whether a topic's storage grows by more than the bytes published to it.
 class Growth {
  public:
