@@ -17,7 +17,7 @@ void shift_topics(std::vector<history::SavedTopic>& topics, Duration by) {
   }
 }
 
-history::PackedHistory with_withheld_fields(const history::PackedHistory& recent, const history::PackedHistory& older) {
+topics::PackedHistory with_withheld_fields(const topics::PackedHistory& recent, const topics::PackedHistory& older) {
   history::Topic topic;
   history::Topic other;
   history::unpack(recent, topic);
@@ -49,7 +49,7 @@ void merge_history(history::StateSnapshot more, history::StateSnapshot& merged) 
       topics.push_back(std::move(topic));
       continue;
     }
-    history::PackedHistory& kept = topics.back().history;
+    topics::PackedHistory& kept = topics.back().history;
     if (topic.history.seen_ms() > kept.seen_ms()) std::swap(kept, topic.history);
     kept = with_withheld_fields(kept, topic.history);
   }

@@ -1,1 +1,1 @@
-tidemark_library(detector DEPS base config history model pulsar LIBS fmt::fmt)
+tidemark_library(detector DEPS base config history model pulsar topics LIBS fmt::fmt)

@@ -53,7 +53,7 @@ void omit_state_details(results::Topic& topic, std::vector<model::Finding>& find
 // Evaluates the topics of one poll in name order, and adds them to the evaluation.
 class AllTopicsEvaluator {
  public:
-  AllTopicsEvaluator(const model::Snapshot& snapshot, history::TopicSource& topics, history::History& history,
+  AllTopicsEvaluator(const model::Snapshot& snapshot, topics::TopicSource& topics, history::History& history,
                      const Patterns& patterns, const Thresholds& thresholds, const EvaluateOptions& options,
                      results::Evaluation& out)
       : topics_(topics),
@@ -68,7 +68,7 @@ class AllTopicsEvaluator {
   results::Growth run() && {
     for (std::size_t i = 0; i < topics_.size(); ++i) {
       prefetch_after(i);
-      history::TopicRecord& record = topics_.record(i);
+      topics::TopicRecord& record = topics_.record(i);
       if (healthy_.try_carry_over(record, record.take_change())) {
         builder_.add(record.result);
         ++out_.carried_topics;
@@ -91,7 +91,7 @@ class AllTopicsEvaluator {
   }
 
   // Evaluates `view_`, and stores the history and the verdicts in `record`.
-  void evaluate(history::TopicRecord& record) {
+  void evaluate(topics::TopicRecord& record) {
     record.carry_over = {};
     const history::History::OpenTopic unpacked = updater_.observe(record, view_);
     // The history now has the consumers' identities, so the result need not store them again.
@@ -128,7 +128,7 @@ class AllTopicsEvaluator {
     return context_.store.add_call_count() != samples_before;
   }
 
-  history::TopicSource& topics_;
+  topics::TopicSource& topics_;
   results::Evaluation& out_;
   bool omits_state_details_;
   UpdateContext context_;
@@ -203,7 +203,7 @@ void sort_by_severity(std::vector<model::Finding>& findings) {
 
 }  // namespace
 
-results::Evaluation evaluate(const model::Snapshot& snapshot, history::TopicSource& topics, history::History& history,
+results::Evaluation evaluate(const model::Snapshot& snapshot, topics::TopicSource& topics, history::History& history,
                              const Patterns& patterns, const Thresholds& thresholds, const EvaluateOptions& options) {
   results::Evaluation evaluation;
   evaluation.at_ms = snapshot.at_ms;

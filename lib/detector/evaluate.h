@@ -5,9 +5,9 @@
 #include "detector/naming/patterns.h"
 #include "detector/thresholds.h"
 #include "history/history.h"
-#include "history/record/topic_source.h"
 #include "model/results/evaluation.h"
 #include "model/snapshot.h"
+#include "topics/topic_source.h"
 
 namespace tidemark::detector {
 
@@ -32,7 +32,7 @@ struct EvaluateOptions {
 // one. Cluster-wide rules run last because they read the results of all topics.
 //
 // Snapshots must be passed in time order. Performs no I/O. The caller must have exclusive access to `history`.
-results::Evaluation evaluate(const model::Snapshot& snapshot, history::TopicSource& topics, history::History& history,
+results::Evaluation evaluate(const model::Snapshot& snapshot, topics::TopicSource& topics, history::History& history,
                              const Patterns& patterns, const Thresholds& thresholds, const EvaluateOptions& options);
 
 }  // namespace tidemark::detector

@@ -12,10 +12,10 @@
 #include "detector/forecast/publish_history.h"
 #include "detector/storage/topic_storage.h"
 #include "detector/topic_totals.h"
-#include "history/topic/in_flight.h"
 #include "model/disk_size.h"
 #include "model/names.h"
 #include "model/policies.h"
+#include "topics/in_flight.h"
 
 namespace tidemark::detector {
 namespace {
@@ -70,7 +70,7 @@ std::uint8_t max_backlog_bits(const model::Snapshot& snapshot, const model::Topi
 }
 
 // Adds the copies and entry headers of `added_bytes`, as model::size_on_disk() would. Call it before `stored` grows.
-void add_disk_overhead(const history::CarryOver& known, std::int64_t added_bytes, std::optional<double> message_bytes,
+void add_disk_overhead(const topics::CarryOver& known, std::int64_t added_bytes, std::optional<double> message_bytes,
                        results::TopicTotals& totals) {
   const std::int64_t old_bytes = totals.stored.total();
   const std::int64_t bytes_left_in_list = std::max<std::int64_t>(0, std::llround(known.listed_bytes) - old_bytes);
@@ -83,8 +83,8 @@ void add_disk_overhead(const history::CarryOver& known, std::int64_t added_bytes
 }
 
 // Updates the totals of a topic whose data is a backlog in flight and one kind of acknowledged data. It has not shrunk.
-void follow_traffic(const history::TopicRecord& record, results::TopicTotals& totals) {
-  const history::CarryOver& known = record.carry_over;
+void follow_traffic(const topics::TopicRecord& record, results::TopicTotals& totals) {
+  const topics::CarryOver& known = record.carry_over;
   results::StoredBytes& stored = totals.stored;
   const std::optional<double> message_bytes = model::bytes_per_message(record.bytes_in, record.messages_in);
   add_disk_overhead(known, record.storage_bytes - stored.total(), message_bytes, totals);
@@ -140,7 +140,7 @@ void HealthyTopics::find_changed_namespaces(const model::Snapshot& before) {
   add_differences(before, snapshot_);
 }
 
-bool HealthyTopics::is_unchanged(const history::TopicRecord& record) const {
+bool HealthyTopics::is_unchanged(const topics::TopicRecord& record) const {
   // Responses that no broker has confirmed in this poll grow older, which is a change too.
   if (record.broker_stats.at_ms != snapshot_.at_ms || record.history.seen_ms() != previous_poll_ms_) return false;
   if (history_.has_queued_cursors(record.name)) return false;
@@ -150,26 +150,26 @@ bool HealthyTopics::is_unchanged(const history::TopicRecord& record) const {
   return std::ranges::none_of(namespace_spellings(namespace_of(record.name)), has_changed);
 }
 
-bool HealthyTopics::has_harmless_traffic(const history::TopicRecord& record) const {
-  const history::CarryOver& known = record.carry_over;
+bool HealthyTopics::has_harmless_traffic(const topics::TopicRecord& record) const {
+  const topics::CarryOver& known = record.carry_over;
   if (!known.follows_traffic || record.storage_bytes > kMaxTopicBytes) return false;
-  if (record.schedule.reason != history::InspectionReason::kNone) return false;
-  return history::is_in_flight(record.backlog_seconds, history_.options().lag_floor) &&
+  if (record.schedule.reason != topics::InspectionReason::kNone) return false;
+  return topics::is_in_flight(record.backlog_seconds, history_.options().lag_floor) &&
          binary_digits(record.backlog_bytes) <= known.max_backlog_bits;
 }
 
-bool HealthyTopics::is_due(const history::TopicRecord& record) const {
+bool HealthyTopics::is_due(const topics::TopicRecord& record) const {
   constexpr int kPollsPerEvaluation = 30;
   const TimeMs period_ms = kPollsPerEvaluation * snapshot_.interval.count();
   const TimeMs offset_ms = period_ms * record.carry_over.phase / kPhases;
   return (snapshot_.at_ms + offset_ms) / period_ms != (*previous_poll_ms_ + offset_ms) / period_ms;
 }
 
-bool HealthyTopics::try_carry_over(history::TopicRecord& record, history::Change change) {
-  history::CarryOver& known = record.carry_over;
-  if (!known.is_healthy || change == history::Change::kOther || !is_unchanged(record) || is_due(record)) return false;
+bool HealthyTopics::try_carry_over(topics::TopicRecord& record, topics::Change change) {
+  topics::CarryOver& known = record.carry_over;
+  if (!known.is_healthy || change == topics::Change::kOther || !is_unchanged(record) || is_due(record)) return false;
   if (min_recorded_bytes_ > 0 && record.storage_bytes >= min_recorded_bytes_) return false;
-  const bool has_new_traffic = change == history::Change::kTraffic;
+  const bool has_new_traffic = change == topics::Change::kTraffic;
   if (has_new_traffic && !has_harmless_traffic(record)) return false;
 
   record.history.mark_seen(snapshot_.at_ms);
@@ -184,9 +184,9 @@ bool HealthyTopics::try_carry_over(history::TopicRecord& record, history::Change
   return true;
 }
 
-history::CarryOver HealthyTopics::prepare(const model::TopicView& view, const results::Topic& result,
-                                          const history::Topic& history) const {
-  history::CarryOver known;
+topics::CarryOver HealthyTopics::prepare(const model::TopicView& view, const results::Topic& result,
+                                         const history::Topic& history) const {
+  topics::CarryOver known;
   if (!is_healthy(snapshot_, view, result, history)) return known;
   const results::TopicTotals& totals = result.totals.topics;
   const results::StoredBytes& stored = totals.stored;

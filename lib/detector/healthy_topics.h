@@ -26,18 +26,18 @@ class HealthyTopics {
 
   // Carries a topic's history and result over to this poll, and adds it to the growth. Returns false, and changes
   // nothing, if the topic must be evaluated instead.
-  bool try_carry_over(history::TopicRecord& record, history::Change change);
+  bool try_carry_over(topics::TopicRecord& record, topics::Change change);
 
   // Returns what later polls need to carry over an evaluation that had no findings.
-  history::CarryOver prepare(const model::TopicView& view, const results::Topic& result,
-                             const history::Topic& history) const;
+  topics::CarryOver prepare(const model::TopicView& view, const results::Topic& result,
+                            const history::Topic& history) const;
 
  private:
   void find_changed_namespaces(const model::Snapshot& before);
   // True if the topic was in the previous poll, which was recent, and is loaded and has the same policies.
-  bool is_unchanged(const history::TopicRecord& record) const;
-  bool has_harmless_traffic(const history::TopicRecord& record) const;
-  bool is_due(const history::TopicRecord& record) const;
+  bool is_unchanged(const topics::TopicRecord& record) const;
+  bool has_harmless_traffic(const topics::TopicRecord& record) const;
+  bool is_due(const topics::TopicRecord& record) const;
 
   const model::Snapshot& snapshot_;
   const history::History& history_;

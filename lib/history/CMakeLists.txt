@@ -1,5 +1,5 @@
 tidemark_schema(state_schema state/state.proto)
-tidemark_library(history DEPS base config model pulsar LIBS tidemark_state_schema zstd::zstd)
+tidemark_library(history DEPS base config model pulsar topics LIBS tidemark_state_schema zstd::zstd)
 
 # Every file in cursor/sources is a source of evidence; see docs/development/evidence.md.
 file(GLOB sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/cursor/sources CONFIGURE_DEPENDS cursor/sources/*.cc)

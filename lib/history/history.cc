@@ -24,13 +24,13 @@ bool cursor_name_less(const NamedCursorHistory& a, const NamedCursorHistory& b) 
 
 }  // namespace
 
-History::PollUpdater::PollUpdater(History& history, const model::Snapshot& snapshot, TopicSource& topics)
+History::PollUpdater::PollUpdater(History& history, const model::Snapshot& snapshot, topics::TopicSource& topics)
     : history_(history), snapshot_(snapshot) {
   history_.cursors_from_prometheus_.retain_monitored(topics, snapshot.at_ms);
   history_.erase_unwanted_consumer_data();
 }
 
-void History::PollUpdater::store(TopicRecord& record) {
+void History::PollUpdater::store(topics::TopicRecord& record) {
   if (!has_history_) return;
   // The rule held_without_cursor gives the broker two retention checks to delete the ledgers of a deleted cursor.
   const std::chrono::seconds two_checks{2 * model::retention_check_seconds(snapshot_)};
@@ -126,7 +126,7 @@ void History::PollUpdater::update_last_consumer(const model::CursorView& cursor,
   history.consumers.set_last_consumer(*cursor.consumer_identity, snapshot_.at_ms);
 }
 
-History::OpenTopic History::PollUpdater::observe(const TopicRecord& record, const model::TopicView& topic) {
+History::OpenTopic History::PollUpdater::observe(const topics::TopicRecord& record, const model::TopicView& topic) {
   has_history_ = !record.history.empty() || !topic.cursors.empty() || topic.has_size();
   unpack(record.history, unpacked_topic_);
   add_new_cursors(topic);
@@ -171,7 +171,7 @@ void History::adjust_to_clock(const ClockSample& now) {
 void History::shift(Duration by) {
   series_.shift(by);
   Topic open;
-  table_.for_each_history([&](std::string_view /*topic*/, PackedHistory& packed) {
+  table_.for_each_history([&](std::string_view /*topic*/, topics::PackedHistory& packed) {
     unpack(packed, open, by);
     packed = pack(open);
   });
@@ -184,7 +184,7 @@ void History::erase_unwanted_consumer_data() {
     return consumers.drop_unused_metadata(options_.metadata_keys);
   };
   Topic open;
-  table_.for_each_history([&](std::string_view /*topic*/, PackedHistory& packed) {
+  table_.for_each_history([&](std::string_view /*topic*/, topics::PackedHistory& packed) {
     unpack(packed, open);
     const std::int64_t erasures_before = consumer_erasures_;
     for (auto& [name, cursor] : open.cursors) {
@@ -195,7 +195,7 @@ void History::erase_unwanted_consumer_data() {
 }
 
 std::optional<Topic> History::unpack_topic(std::string_view topic) const {
-  const PackedHistory* packed = table_.find_history(topic);
+  const topics::PackedHistory* packed = table_.find_history(topic);
   if (packed == nullptr) return std::nullopt;
   Topic open;
   unpack(*packed, open);
@@ -215,7 +215,7 @@ void History::drop_cursors(std::vector<NamedCursorHistory>& cursors, TimeMs now,
 
 void History::for_each_missing(TimeMs now, const std::function<void(std::string_view, Topic&)>& visit) {
   Topic open;
-  table_.for_each_history([&](std::string_view topic, PackedHistory& packed) {
+  table_.for_each_history([&](std::string_view topic, topics::PackedHistory& packed) {
     // The visit may mark a cursor as deleted, which is then kept for kReportRemovedFor more.
     const Duration missing{now - packed.seen_ms()};
     if (packed.seen_ms() == now || missing >= 2 * kReportRemovedFor) return;
@@ -228,15 +228,15 @@ void History::for_each_missing(TimeMs now, const std::function<void(std::string_
 
 void History::evict_expired(TimeMs now) {
   series_.evict_expired(now, options_.keep_removed);
-  table_.for_each_history([&](std::string_view topic, PackedHistory& packed) {
-    if (packed.seen_ms() != now && should_evict(topic, packed, now)) packed = PackedHistory();
+  table_.for_each_history([&](std::string_view topic, topics::PackedHistory& packed) {
+    if (packed.seen_ms() != now && should_evict(topic, packed, now)) packed = topics::PackedHistory();
   });
   std::erase_if(table_.unmonitored(), [](const auto& topic) { return topic.second.empty(); });
   evictor_.end_poll(options_.max_removed);
 }
 
 // Returns true if the history of a topic that the current poll did not find should be dropped.
-bool History::should_evict(std::string_view name, const PackedHistory& topic, TimeMs now) {
+bool History::should_evict(std::string_view name, const topics::PackedHistory& topic, TimeMs now) {
   const auto missing_ms = now - topic.seen_ms();
   if (topic.cursors() == 0 || missing_ms > options_.keep_removed.count()) return true;
   if (missing_ms < kReportRemovedFor.count()) return false;
@@ -244,7 +244,7 @@ bool History::should_evict(std::string_view name, const PackedHistory& topic, Ti
                             topic.cursors() + TombstoneEvictor::eviction_weight(name));
 }
 
-void History::for_each_packed(const std::function<void(std::string_view topic, const PackedHistory&)>& visit) {
+void History::for_each_packed(const std::function<void(std::string_view topic, const topics::PackedHistory&)>& visit) {
   table_.for_each_history(visit);
 }
 
@@ -252,9 +252,9 @@ SavedHistory History::save() {
   erase_unwanted_consumer_data();
   SavedHistory saved{.clock = clock_, .series = series_, .topics = {}, .consumer_erasures = consumer_erasures_};
   saved.topics.reserve(table_.size() + table_.unmonitored().size());
-  const std::span<TopicRecord* const> records = table_.sorted();
+  const std::span<topics::TopicRecord* const> records = table_.sorted();
   auto record = records.begin();
-  for_each_packed([&](std::string_view topic, const PackedHistory& packed) {
+  for_each_packed([&](std::string_view topic, const topics::PackedHistory& packed) {
     while (record != records.end() && (*record)->history.empty()) ++record;
     const bool is_monitored = record != records.end() && &(*record)->history == &packed;
     const results::TopicRow* result = is_monitored ? &(*record++)->result : nullptr;
@@ -273,11 +273,11 @@ void History::restore(SavedHistory saved) {
   series_.set_capacity(options_.max_series);
   consumer_erasures_ = saved.consumer_erasures;
   may_have_unwanted_consumer_data_ = true;
-  for (TopicRecord* record : table_.sorted()) record->erase_history();
-  TopicTable::HistoryByTopic& unmonitored = table_.unmonitored();
+  for (topics::TopicRecord* record : table_.sorted()) record->erase_history();
+  topics::TopicTable::HistoryByTopic& unmonitored = table_.unmonitored();
   unmonitored.clear();
   for (SavedTopic& topic : saved.topics) {
-    if (TopicRecord* record = table_.find(topic.name())) {
+    if (topics::TopicRecord* record = table_.find(topic.name())) {
       record->history = std::move(topic.history);
     } else {
       unmonitored.emplace_hint(unmonitored.end(), topic.name(), std::move(topic.history));
@@ -287,7 +287,7 @@ void History::restore(SavedHistory saved) {
 
 History::Size History::size() {
   Size size;
-  for_each_packed([&](std::string_view topic, const PackedHistory& packed) {
+  for_each_packed([&](std::string_view topic, const topics::PackedHistory& packed) {
     ++size.topics;
     size.cursors += packed.cursors();
     size.bytes += topic.size() + packed.bytes();

@@ -17,14 +17,14 @@
 #include "history/cursor/cursor_history.h"
 #include "history/cursor/exported.h"
 #include "history/cursor/legacy_cursors.h"
-#include "history/record/topic_source.h"
-#include "history/record/topic_table.h"
 #include "history/series/time_series_store.h"
 #include "history/state/saved_history.h"
 #include "history/tombstone_evictor.h"
 #include "history/topic/topic.h"
 #include "history/topic/topic_history.h"
 #include "model/snapshot.h"
+#include "topics/topic_source.h"
+#include "topics/topic_table.h"
 
 namespace tidemark::history {
 
@@ -59,14 +59,14 @@ class History {
   // Updates the history from one snapshot, topic by topic.
   class PollUpdater {
    public:
-    PollUpdater(History& history, const model::Snapshot& snapshot, TopicSource& topics);
+    PollUpdater(History& history, const model::Snapshot& snapshot, topics::TopicSource& topics);
     PollUpdater(const PollUpdater&) = delete;
     PollUpdater& operator=(const PollUpdater&) = delete;
 
     // Unpacks the history in `record`, and adds `topic` to it. Call once per topic, in name order, and then store().
-    OpenTopic observe(const TopicRecord& record, const model::TopicView& topic);
+    OpenTopic observe(const topics::TopicRecord& record, const model::TopicView& topic);
     // Packs the history that observe() returned into `record`.
-    void store(TopicRecord& record);
+    void store(topics::TopicRecord& record);
 
    private:
     // Fills `cursor_histories_` with the history of each of the topic's cursors.
@@ -114,9 +114,9 @@ class History {
   void evict_expired(TimeMs now);
 
   // The records of the monitored topics. The poller adds and erases them.
-  TopicTable& table() { return table_; }
+  topics::TopicTable& table() { return table_; }
   // Visits the packed history of each topic, in name order.
-  void for_each_packed(const std::function<void(std::string_view topic, const PackedHistory&)>& visit);
+  void for_each_packed(const std::function<void(std::string_view topic, const topics::PackedHistory&)>& visit);
   // Returns a copy of everything that the state file holds. It shares the packed histories.
   SavedHistory save();
   // Replaces the history. The records keep what the brokers reported. Call between polls.
@@ -137,12 +137,12 @@ class History {
   void erase_unwanted_consumer_data();
   // Erases the deleted cursors that are too old or too many to keep. One that had no finding is kept for `min_time`.
   void drop_cursors(std::vector<std::pair<std::string, CursorHistory>>& cursors, TimeMs now, Duration min_time);
-  bool should_evict(std::string_view name, const PackedHistory& topic, TimeMs now);
+  bool should_evict(std::string_view name, const topics::PackedHistory& topic, TimeMs now);
 
   HistoryOptions options_;
   ClockSample clock_;
   Duration clock_shift_{0};
-  TopicTable table_;
+  topics::TopicTable table_;
   ExportedCursors cursors_from_prometheus_;
   Backfill backfill_;
   std::size_t unrestored_cursor_count_ = 0;

@@ -1,2 +1,2 @@
 # Reads a cluster: inventory decides what to request and merges the responses, and collect sends the requests.
-tidemark_library(poller PCH asio UNITS inventory DEPS base config history http model pulsar)
+tidemark_library(poller PCH asio UNITS inventory DEPS base config history http model pulsar topics)

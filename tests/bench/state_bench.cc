@@ -85,7 +85,7 @@ int main(int argc, char** argv) {
   history::StateSnapshot snapshot;
   std::size_t message_bytes = 0;
   for (std::size_t i = 0; i < topics; ++i) {
-    const history::PackedHistory packed = history::pack(healthy_topic());
+    const topics::PackedHistory packed = history::pack(healthy_topic());
     message_bytes += packed.message().size();
     snapshot.history.topics.push_back({"persistent://acme/shop/orders-" + std::to_string(10'000'000 + i), packed});
   }

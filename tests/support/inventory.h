@@ -2,14 +2,14 @@
 
 #include <utility>
 
-#include "history/record/topic_table.h"
 #include "poller/inventory/inventory.h"
+#include "topics/topic_table.h"
 
 namespace tidemark::testing {
 
 // A base class, so that the table is constructed before the inventory and destroyed after it.
 struct TopicTableOwner {
-  history::TopicTable table;
+  topics::TopicTable table;
 };
 
 // An inventory with its own topic table. Do not pass its topics() to detector::evaluate(), which needs records in the

@@ -14,29 +14,29 @@
 namespace tidemark::testing {
 
 // Its records have no broker stats, so every poll evaluates every topic.
-class TopicList final : public history::TopicSource {
+class TopicList final : public topics::TopicSource {
  public:
   // Adds the records of `topics` to `table` and erases all others, as an inventory does. So no inventory may use
   // `table`. Both arguments must outlive the list.
-  TopicList(const model::TopicViewList& topics, history::TopicTable& table) : topics_(topics) {
+  TopicList(const model::TopicViewList& topics, topics::TopicTable& table) : topics_(topics) {
     std::unordered_set<std::string_view> names;
     for (const auto& topic : topics) {
-      history::TopicRecord* found = table.find(topic->name);
+      topics::TopicRecord* found = table.find(topic->name);
       if (found == nullptr) found = &table.add(topic->name);
       records_.push_back(found);
       names.insert(topic->name);
     }
-    table.erase_if([&](const history::TopicRecord& known) { return !names.contains(known.name); });
+    table.erase_if([&](const topics::TopicRecord& known) { return !names.contains(known.name); });
   }
 
   std::size_t size() const override { return topics_.size(); }
-  history::TopicRecord& record(std::size_t index) override { return *records_[index]; }
+  topics::TopicRecord& record(std::size_t index) override { return *records_[index]; }
   void take_view(std::size_t index, model::TopicView& view) override { view = *topics_[index]; }
   void peek_view(std::size_t index, model::TopicView& view) override { view = *topics_[index]; }
 
  private:
   const model::TopicViewList& topics_;
-  std::vector<history::TopicRecord*> records_;  // one for each of `topics_`
+  std::vector<topics::TopicRecord*> records_;  // one for each of `topics_`
 };
 
 // Updates a history from one poll without the detector. The constructor arguments must outlive the walk.
@@ -60,10 +60,10 @@ class HistoryWalk {
     if (current_ != nullptr) updater_.store(*std::exchange(current_, nullptr));
   }
 
-  history::TopicTable& table_;
+  topics::TopicTable& table_;
   TopicList topics_;
   history::History::PollUpdater updater_;
-  history::TopicRecord* current_ = nullptr;
+  topics::TopicRecord* current_ = nullptr;
 };
 
 inline HistoryWalk start_walk(history::History& history, const Poll& poll) { return HistoryWalk(history, poll); }

@@ -13,7 +13,7 @@ endfunction()
 unit_test_program(base DEPS base config http pulsar sim LIBS tidemark_rapidjson
                   FOLDERS base config http pulsar sim)
 unit_test_program(detector DEPS advice detector model poller FOLDERS advice detector model)
-unit_test_program(poller DEPS detector history poller FOLDERS history poller)
+unit_test_program(poller DEPS detector history poller topics FOLDERS history poller topics)
 unit_test_program(output DEPS daemon LIBS tidemark_rapidjson FOLDERS cleanup daemon exporter monitor plan report web)
 
 # Used by tests/integration/report.

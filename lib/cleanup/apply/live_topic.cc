@@ -11,10 +11,10 @@
 #include "base/text/metrics_reader.h"
 #include "model/names.h"
 #include "model/snapshot.h"
-#include "poller/inventory/topics/assemble.h"
-#include "poller/inventory/topics/merge_segments.h"
 #include "pulsar/cluster_responses.h"
 #include "pulsar/paths.h"
+#include "topics/assemble.h"
+#include "topics/merge_segments.h"
 
 namespace tidemark::cleanup {
 namespace {
@@ -31,11 +31,11 @@ Result<pulsar::InternalStats> read_internal_stats(AdminApi& api, const std::stri
 std::shared_ptr<const model::TopicView> merge_partition_responses(
     const std::string& name, const std::string& shadow_source, const model::CursorNames& cursor_names,
     const pulsar::InternalInfo& stored, const pulsar::InternalStats* internal, const pulsar::TopicStats* stats) {
-  inventory::AssembleContext context;
+  topics::AssembleContext context;
   context.now = SystemClock{}.now();
   context.cursor_names = cursor_names;
   const auto parts = model::parse_topic(name).value();
-  history::TopicRecord entry;
+  topics::TopicRecord entry;
   entry.name = name;
   entry.ns = std::string(parts.ns);
   entry.system = model::is_system_topic(parts);
@@ -43,7 +43,7 @@ std::shared_ptr<const model::TopicView> merge_partition_responses(
   entry.ingest_info(stored, context.now - 1);  // backdate the metadata, so that the statistics override it
   if (internal != nullptr) entry.ingest_internal_stats(*internal, context.now);
   if (stats != nullptr) entry.ingest_stats(*stats, context.now);
-  return inventory::assemble(entry, context);
+  return topics::assemble(entry, context);
 }
 
 // Reads one segment of a scalable topic, and adds its broker to `owners`. If the segment is a migrated persistent
@@ -51,9 +51,9 @@ std::shared_ptr<const model::TopicView> merge_partition_responses(
 Result<std::shared_ptr<const model::TopicView>> read_segment(AdminApi& api, const std::string& topic,
                                                              const pulsar::Segment& segment,
                                                              std::set<std::string>& owners) {
-  inventory::AssembleContext context;
+  topics::AssembleContext context;
   context.now = SystemClock{}.now();
-  history::TopicRecord entry;
+  topics::TopicRecord entry;
   const auto decode = [&](std::string_view body) {
     owners.insert(pulsar::decode_owner_broker(body));
     return pulsar::decode_broker_stats_topic("segment", body);
@@ -66,7 +66,7 @@ Result<std::shared_ptr<const model::TopicView>> read_segment(AdminApi& api, cons
     if (!stats) return stats.error();
     entry.ingest_stats(std::move(*stats), context.now);
   }
-  return inventory::assemble(entry, context);
+  return topics::assemble(entry, context);
 }
 
 // Sets `flow_ms` on the cursors of a scalable topic: the time when a consumer last requested messages. Only the
@@ -197,14 +197,14 @@ Result<void> LiveTopic::read_topic_policies() {
 Result<void> LiveTopic::refresh_segments() {
   auto layout = cluster_->read_segment_layout(topic_);
   if (!layout) return layout.error();
-  std::vector<inventory::SegmentView> parts;
+  std::vector<topics::SegmentView> parts;
   std::set<std::string> owners;
   for (const auto& segment : *layout) {
     auto view = read_segment(cluster_->api(), topic_, segment, owners);
     if (!view) return view.error();
     parts.push_back({segment, std::move(*view)});
   }
-  auto view = inventory::merge_segments(topic_, parts);
+  auto view = topics::merge_segments(topic_, parts);
   const auto had_consumer = [&](const model::CursorView& cursor) {
     return subscriptions_.contains(cursor.name) &&
            std::ranges::any_of(cursor.segments, &model::SegmentCursor::had_consumer);

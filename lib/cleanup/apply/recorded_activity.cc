@@ -20,7 +20,7 @@ OptionalTime last_use_by_client(const history::CursorHistory& cursor) {
 
 RecordedActivity::RecordedActivity(history::History& history) : poll_ms_(history.clock().at_ms.value_or(0)) {
   history::Topic topic;
-  history.for_each_packed([&](std::string_view partition, const history::PackedHistory& packed) {
+  history.for_each_packed([&](std::string_view partition, const topics::PackedHistory& packed) {
     history::unpack(packed, topic);
     UseBySubscription& uses = by_partition_[std::string(partition)];
     for (const auto& [name, cursor] : topic.cursors) {

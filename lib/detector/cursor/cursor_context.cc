@@ -5,7 +5,7 @@
 #include "detector/cursor/hole.h"
 #include "detector/cursor/job_schedule.h"
 #include "detector/cursor/message_age.h"
-#include "history/record/inspection_signs.h"
+#include "topics/inspection_signs.h"
 
 namespace tidemark::detector {
 namespace {
@@ -137,7 +137,7 @@ bool has_only_broker_stats(const model::Snapshot& snapshot, const model::TopicVi
   const std::chrono::seconds stats_period{snapshot.defaults.stats_period_seconds.value_or(60)};
   const OptionalTime inspected_ms =
       latest_of({topic.stats_at_ms, topic.internal_stats_at_ms, topic.internal_info_at_ms});
-  const Duration lifetime = history::inspection_lifetime(topic.refresh_interval, snapshot.interval, stats_period);
+  const Duration lifetime = topics::inspection_lifetime(topic.refresh_interval, snapshot.interval, stats_period);
   return !is_fresh_response(inspected_ms, snapshot.at_ms, lifetime);
 }
 

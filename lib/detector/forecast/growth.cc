@@ -85,7 +85,7 @@ void GrowthSum::add(const model::Snapshot& snapshot, const model::TopicView& vie
   growth_.unknown_bytes += unknown_bytes;
 }
 
-void GrowthSum::add_healthy(const model::Snapshot& snapshot, const history::ReportedTopic& topic,
+void GrowthSum::add_healthy(const model::Snapshot& snapshot, const topics::ReportedTopic& topic,
                             const results::TopicTotals& totals, bool has_unread_backlog) {
   add_to_pool(snapshot, topic.name, topic.ns, topic.bytes_in, totals);
   const double unread_bytes = has_unread_backlog ? add_unread_bytes(topic.name, possible_backlog_bytes(totals)) : 0;

@@ -10,9 +10,9 @@
 #include "detector/forecast/constants.h"
 #include "detector/forecast/topic_pools.h"
 #include "detector/thresholds.h"
-#include "history/record/reported_topic.h"
 #include "history/series/time_series_store.h"
 #include "model/results/evaluation.h"
+#include "topics/reported_topic.h"
 
 namespace tidemark::detector {
 
@@ -35,7 +35,7 @@ class GrowthSum {
 
   // Does the same as add() for a topic that was not evaluated, and has no projection. `has_unread_backlog` is true if a
   // cursor may have a backlog. Its position is unknown.
-  void add_healthy(const model::Snapshot& snapshot, const history::ReportedTopic& topic,
+  void add_healthy(const model::Snapshot& snapshot, const topics::ReportedTopic& topic,
                    const results::TopicTotals& totals, bool has_unread_backlog);
 
   // Returns the total growth, and records the namespaces' traffic in `store`. `evaluation` must have the totals of all

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "history/record/topic_source.h"
+#include "topics/topic_source.h"
 
 namespace tidemark::history {
 
@@ -45,7 +45,7 @@ OptionalTime cursors_listed_ms(const model::TopicView& topic) {
       {topic.broker_stats_at_ms, topic.stats_at_ms, topic.internal_stats_at_ms, topic.internal_info_at_ms});
 }
 
-void ExportedCursors::retain_monitored(TopicSource& monitored, TimeMs now) {
+void ExportedCursors::retain_monitored(topics::TopicSource& monitored, TimeMs now) {
   if (topics.empty()) return;
   decltype(topics) kept;
   model::TopicView view;

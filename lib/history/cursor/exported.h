@@ -11,9 +11,11 @@
 #include "model/snapshot.h"
 #include "model/states.h"
 
-namespace tidemark::history {
-
+namespace tidemark::topics {
 class TopicSource;
+}
+
+namespace tidemark::history {
 
 // The last values that one Tidemark instance exported for one cursor.
 struct ExportedCursorValues {
@@ -51,7 +53,7 @@ struct ExportedCursors {
   void shift(Duration by);
   // Discards the Prometheus results of topics that are missing from `monitored` or were last observed over 15 minutes
   // ago. Their cursors may have been active since the query.
-  void retain_monitored(TopicSource& monitored, TimeMs now);
+  void retain_monitored(topics::TopicSource& monitored, TimeMs now);
 };
 
 // Returns the time of the latest response that listed the topic's cursors.

@@ -17,7 +17,7 @@ state::Topic& reused_topic_message() {
 
 }  // namespace
 
-PackedHistory pack(const Topic& topic) {
+topics::PackedHistory pack(const Topic& topic) {
   state::Topic& saved = reused_topic_message();
   to_message(topic, saved);
   thread_local std::string buffer;
@@ -25,7 +25,7 @@ PackedHistory pack(const Topic& topic) {
   return {buffer, topic.topic_level.seen_ms.value_or(0), topic.cursors.size()};
 }
 
-void unpack(const PackedHistory& packed, Topic& topic, Duration shift) {
+void unpack(const topics::PackedHistory& packed, Topic& topic, Duration shift) {
   state::Topic& saved = reused_topic_message();
   const std::string_view serialized = packed.message();
   // pack() wrote these bytes. Those of a state file are converted when the file is read.

@@ -4,7 +4,7 @@
 
 namespace tidemark::history {
 
-SavedTopic::SavedTopic(std::string_view name, PackedHistory packed) : history(std::move(packed)) {
+SavedTopic::SavedTopic(std::string_view name, topics::PackedHistory packed) : history(std::move(packed)) {
   model::ByteWriter out;
   out.write(name);
   starts_with_name_ = model::SharedBytes(out.bytes());

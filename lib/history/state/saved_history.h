@@ -16,14 +16,14 @@ namespace tidemark::history {
 
 class SavedTopic {
  public:
-  SavedTopic(std::string_view name, PackedHistory packed);
+  SavedTopic(std::string_view name, topics::PackedHistory packed);
   // Shares the name with the topic's result, so that a snapshot of a large cluster copies no names.
-  SavedTopic(const results::TopicRow& result, PackedHistory packed)
+  SavedTopic(const results::TopicRow& result, topics::PackedHistory packed)
       : history(std::move(packed)), starts_with_name_(result.bytes()) {}
 
   std::string_view name() const;
 
-  PackedHistory history;
+  topics::PackedHistory history;
 
  private:
   model::SharedBytes starts_with_name_;

@@ -231,7 +231,7 @@ bool StateWriter::write_series(const TimeSeriesStore& store) {
   return is_open_;
 }
 
-bool StateWriter::write_topic(std::string_view name, const PackedHistory& history, const TopicOwners& owners) {
+bool StateWriter::write_topic(std::string_view name, const topics::PackedHistory& history, const TopicOwners& owners) {
   state::SavedTopic message;
   message.set_name(name.data(), name.size());
   message.set_seen_ms(history.seen_ms());

@@ -49,7 +49,7 @@ class StateWriter {
 
   bool write_series(const TimeSeriesStore& store);
   // Call it in the order of the names.
-  bool write_topic(std::string_view name, const PackedHistory& history, const TopicOwners& owners = {});
+  bool write_topic(std::string_view name, const topics::PackedHistory& history, const TopicOwners& owners = {});
 
  private:
   bool write_field(int number, std::string_view message);

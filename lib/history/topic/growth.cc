@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/wrapping_add.h"
-#include "history/record/storage_growth.h"
+#include "topics/storage_growth.h"
 
 namespace tidemark::history {
 namespace {
@@ -28,7 +28,9 @@ std::int64_t Growth::published_since_baseline() const {
   return wrapping_add(newest_.published, -1, baseline_.published);
 }
 
-bool Growth::has_excess_growth() const { return is_excess_growth(growth_since_baseline(), published_since_baseline()); }
+bool Growth::has_excess_growth() const {
+  return topics::is_excess_growth(growth_since_baseline(), published_since_baseline());
+}
 
 // Excludes the period between the previous sample and `now` from the measured storage growth.
 void Growth::skip_interval(const Sample& now) {
@@ -43,14 +45,14 @@ void Growth::skip_interval(const Sample& now) {
 void Growth::observe(const model::TopicView& topic, Duration window, Duration max_gap) {
   const OptionalTime at = later_of(topic.broker_stats_at_ms, topic.stats_at_ms);
   if (!topic.total_bytes || !topic.bytes_in || !is_newer(at, newest_.at)) return;
-  const Sample now{at, *topic.total_bytes, max_stored_bytes(topic.messages_in.value_or(0), *topic.bytes_in)};
+  const Sample now{at, *topic.total_bytes, topics::max_stored_bytes(topic.messages_in.value_or(0), *topic.bytes_in)};
   if (now.total < newest_.total && may_be_outdated(topic)) return;
   const bool read = is_at_or_before(at, topic.internal_stats_at_ms + max_gap);
   const bool continuous = is_at_or_before(at, newest_.at + max_gap) || (read && loaded_since(topic, newest_.at));
   const bool comparable = continuous && topic.epoch == epoch_ && now.published >= newest_.published;
   const bool restart = now.total < newest_.total || (!comparable && !unexplained_growth(window));
-  const bool rises =
-      is_excess_growth(wrapping_add(now.total, -1, newest_.total), wrapping_add(now.published, -1, newest_.published));
+  const bool rises = topics::is_excess_growth(wrapping_add(now.total, -1, newest_.total),
+                                              wrapping_add(now.published, -1, newest_.published));
   if (comparable && rises) last_excess_growth_ms_ = at;
   if (!comparable && !restart) skip_interval(now);
   newest_ = now;

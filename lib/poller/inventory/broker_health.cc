@@ -126,7 +126,7 @@ bool BrokerHealth::stats_complete_except_empty_brokers() const {
   });
 }
 
-std::vector<model::BrokerView> BrokerHealth::views(const ClockOffset& clocks) const {
+std::vector<model::BrokerView> BrokerHealth::views(const topics::ClockOffset& clocks) const {
   std::vector<model::BrokerView> views;
   for (const auto& [name, broker] : brokers_) {
     const auto& poll = broker.poll;

@@ -9,9 +9,9 @@
 #include "base/result.h"
 #include "model/exchange.h"
 #include "model/snapshot.h"
-#include "poller/inventory/clock_offset.h"
 #include "poller/inventory/request_latency.h"
 #include "pulsar/broker_stats.h"
+#include "topics/clock_offset.h"
 
 namespace tidemark::inventory {
 
@@ -57,7 +57,7 @@ class BrokerHealth {
   bool has_stats() const { return has_stats_; }
   // Start of the last poll in which any broker was reachable.
   OptionalTime reached_ms() const { return reached_ms_; }
-  std::vector<model::BrokerView> views(const ClockOffset& clocks) const;
+  std::vector<model::BrokerView> views(const topics::ClockOffset& clocks) const;
 
  private:
   struct PollStatus {

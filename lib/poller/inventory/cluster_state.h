@@ -10,7 +10,6 @@
 #include "poller/inventory/access/sweep_timer.h"
 #include "poller/inventory/bookies.h"
 #include "poller/inventory/broker_health.h"
-#include "poller/inventory/clock_offset.h"
 #include "poller/inventory/ledger_scan.h"
 #include "poller/inventory/metadata_store_health.h"
 #include "poller/inventory/options.h"
@@ -20,6 +19,7 @@
 #include "poller/inventory/topics/topic_policy_cache.h"
 #include "poller/inventory/topics/topic_views.h"
 #include "poller/inventory/topology.h"
+#include "topics/clock_offset.h"
 
 namespace tidemark::inventory {
 
@@ -27,7 +27,7 @@ namespace tidemark::inventory {
 // copied because its members refer to each other.
 struct ClusterState {
   // `table` must outlive the state.
-  ClusterState(Options configured, history::TopicTable& table)
+  ClusterState(Options configured, topics::TopicTable& table)
       : options(std::move(configured)), topics(options, topology, table) {}
   ClusterState(const ClusterState&) = delete;
   ClusterState& operator=(const ClusterState&) = delete;
@@ -65,7 +65,7 @@ struct ClusterState {
   SweepTimer sweep_timer;
   NamespaceLoads namespace_loads;
   BrokerHealth brokers;
-  ClockOffset clocks;
+  topics::ClockOffset clocks;
   Bookies bookies;
   MetadataStoreHealth metadata_store{topics, bookies};
   ListCheck topic_list_check;

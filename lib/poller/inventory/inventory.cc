@@ -189,8 +189,8 @@ void compare_topic_lists(ClusterState& state) {
 }
 
 // Returns what stands in for a topic's responses until it has been read again.
-RestoredTopic summarize_history(const std::string& name, const history::Topic& topic) {
-  RestoredTopic restored;
+topics::RestoredTopic summarize_history(const std::string& name, const history::Topic& topic) {
+  topics::RestoredTopic restored;
   restored.name = name;
   restored.seen_ms = topic.topic_level.seen_ms;
   restored.epoch = topic.topic_level.epoch();
@@ -208,7 +208,7 @@ RestoredTopic summarize_history(const std::string& name, const history::Topic& t
 
 }  // namespace
 
-Inventory::Inventory(Options options, history::TopicTable& table) : table_(table), state_(std::move(options), table) {
+Inventory::Inventory(Options options, topics::TopicTable& table) : table_(table), state_(std::move(options), table) {
   if (!state_.options.replay) scheduler_.emplace(state_);
 }
 
@@ -218,21 +218,21 @@ void Inventory::restore_topics() {
   for (const auto& [topic, packed] : table_.unmonitored()) newest_ms = later_of(newest_ms, packed.seen_ms());
   // A topic that was missing from only the last polls may still exist.
   const Duration max_age = 2 * options().interval;
-  restore_topics_if([&](const std::string& /*topic*/, const history::PackedHistory& packed) {
+  restore_topics_if([&](const std::string& /*topic*/, const topics::PackedHistory& packed) {
     return is_at_or_before(newest_ms, packed.seen_ms() + max_age.count());
   });
 }
 
 void Inventory::restore_topics_if(
-    const std::function<bool(const std::string& topic, const history::PackedHistory&)>& is_wanted) {
-  const history::TopicTable::HistoryByTopic& unmonitored = table_.unmonitored();
+    const std::function<bool(const std::string& topic, const topics::PackedHistory&)>& is_wanted) {
+  const topics::TopicTable::HistoryByTopic& unmonitored = table_.unmonitored();
   history::Topic unpacked;
   for (auto next = unmonitored.begin(); next != unmonitored.end();) {
     const auto& [topic, packed] = *next;
     ++next;  // a topic leaves the map when it gets a record
     if (!is_wanted(topic, packed)) continue;
     history::unpack(packed, unpacked);
-    RestoredTopic restored = summarize_history(topic, unpacked);
+    topics::RestoredTopic restored = summarize_history(topic, unpacked);
     if (model::is_scalable(restored.name)) {
       state_.scalable.restore(std::move(restored));
     } else {
@@ -272,7 +272,7 @@ void Inventory::reconfigure(const config::Detect& thresholds, const NamespaceSel
   state_.ledger_scan.start_over();
   state_.topology.refresh_soon();
   // The known topics of a namespace that is selected again must not count as deleted until its topic list is read.
-  restore_topics_if([&](const std::string& topic, const history::PackedHistory& /*packed*/) {
+  restore_topics_if([&](const std::string& topic, const topics::PackedHistory& /*packed*/) {
     return !old_filter.matches_topic(topic);
   });
 }

@@ -24,7 +24,7 @@ namespace tidemark::inventory {
 class Inventory {
  public:
   // The inventory stores the responses about topics in `table`, which must have no records yet, and must outlive it.
-  Inventory(Options options, history::TopicTable& table);
+  Inventory(Options options, topics::TopicTable& table);
 
   // Call these before the first poll to restore saved state. Restored topics and bookies are assumed to exist until a
   // response shows otherwise. restore_topics() monitors the topics in the table's history that still existed when it
@@ -100,9 +100,9 @@ class Inventory {
 
  private:
   // Monitors each topic that has only a history, if `is_wanted` accepts it.
-  void restore_topics_if(const std::function<bool(const std::string& topic, const history::PackedHistory&)>& is_wanted);
+  void restore_topics_if(const std::function<bool(const std::string& topic, const topics::PackedHistory&)>& is_wanted);
 
-  history::TopicTable& table_;
+  topics::TopicTable& table_;
   ClusterState state_;
   TopicIngester ingester_{state_};
   std::optional<RequestScheduler> scheduler_;

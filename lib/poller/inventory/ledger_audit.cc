@@ -63,7 +63,8 @@ LedgerReference find_reference(const StoredLedger& ledger, const pulsar::Interna
 }
 
 // A topic counts as deleted only if it is absent from the metadata store, the topic list and all broker stats.
-bool is_topic_deleted(const ClusterState& state, const std::string& topic, const std::vector<TopicRecord*>& entries) {
+bool is_topic_deleted(const ClusterState& state, const std::string& topic,
+                      const std::vector<topics::TopicRecord*>& entries) {
   // The metadata of a schema ledger names the topic without "persistent://" or "topic://". Even if the persistent topic
   // does not exist, the ledger may belong to a scalable topic of the same name.
   if (!state.ledger_scan.was_not_found(topic) || state.scalable.may_exist(model::to_scalable_topic_name(topic)))
@@ -73,7 +74,7 @@ bool is_topic_deleted(const ClusterState& state, const std::string& topic, const
   const auto listed_ms = state.topics.listed_ms(std::string(name->ns));
   const bool namespace_deleted = state.topology.lacks_namespace(std::string(name->tenant), std::string(name->ns));
   if (!namespace_deleted && !listed_ms) return false;
-  for (const TopicRecord* entry : entries) {
+  for (const topics::TopicRecord* entry : entries) {
     const bool is_listed = !namespace_deleted && !entry->is_missing_from_list(*listed_ms);
     const bool was_loaded = is_at_or_before(state.ledger_scan.began_ms(), entry->broker_stats.at_ms);
     if (is_listed || was_loaded) return false;
@@ -81,8 +82,8 @@ bool is_topic_deleted(const ClusterState& state, const std::string& topic, const
   return true;
 }
 
-std::deque<TopicResponses> unpack_responses(const std::vector<TopicRecord*>& entries) {
-  std::deque<TopicResponses> responses;
+std::deque<topics::TopicResponses> unpack_responses(const std::vector<topics::TopicRecord*>& entries) {
+  std::deque<topics::TopicResponses> responses;
   for (const auto* entry : entries) responses.emplace_back(*entry);
   return responses;
 }
@@ -90,8 +91,8 @@ std::deque<TopicResponses> unpack_responses(const std::vector<TopicRecord*>& ent
 // Returns why a ledger appears to be unused, or nullopt if Pulsar still refers to it. `entries` are the cache entries
 // of the ledger's topic and of that topic's partitions.
 std::optional<Unreferenced> why_unreferenced(const ClusterState& state, const StoredLedger& ledger,
-                                             const std::vector<TopicRecord*>& entries,
-                                             const std::deque<TopicResponses>& responses) {
+                                             const std::vector<topics::TopicRecord*>& entries,
+                                             const std::deque<topics::TopicResponses>& responses) {
   if (ledger.use == LedgerUse::kUnknown) return Unreferenced::kUnproven;
   const auto* schema_ledgers = state.ledger_scan.schema_ledgers(ledger.topic);
   if (ledger.use == LedgerUse::kSchema && schema_ledgers != nullptr)

@@ -5,11 +5,9 @@
 #include <cstdint>
 #include <string>
 
-#include "history/record/topic_size.h"
+#include "topics/topic_size.h"
 
 namespace tidemark::inventory {
-
-using history::TopicSize;
 
 // Divides memory.max_bytes among the parts of the daemon that grow with the cluster. All results are in bytes unless
 // they are counts. The sizes were measured with tests/bench/scale_bench.py and include allocator overhead. Immutable.
@@ -38,13 +36,13 @@ class MemoryBudget {
 
   // Returns by how much a topic's packed data exceeds the usual amount, which the constants below include. Long ledger
   // lists, many consumers and many acknowledged ranges cause that.
-  static std::size_t excess_bytes(const TopicSize& size) {
+  static std::size_t excess_bytes(const topics::TopicSize& size) {
     const std::size_t usual = size.objects * kPackedBytesPerObject + size.possible_findings * kPackedBytesPerFinding;
     return size.packed_bytes - std::min<std::size_t>(size.packed_bytes, usual);
   }
 
   // Estimates the memory for a topic's responses, history and results.
-  static std::size_t estimate_topic_bytes(const std::string& name, const TopicSize& size) {
+  static std::size_t estimate_topic_bytes(const std::string& name, const topics::TopicSize& size) {
     std::size_t bytes = object_count_for_name(name) * kBytesPerTopicName + size.objects * kBytesPerObject;
     // One topic at a time is unpacked. kBaseBytes covers that unless the topic is large.
     if (size.objects > kMaxObjectsOfSmallTopic)
@@ -54,7 +52,7 @@ class MemoryBudget {
   }
 
   // Estimates the further memory that the topic's excess_bytes() need while the topic is unpacked.
-  static std::size_t estimate_unpacking_bytes(const TopicSize& size) {
+  static std::size_t estimate_unpacking_bytes(const topics::TopicSize& size) {
     return kUnpackedPerPackedByte * excess_bytes(size);
   }
 

@@ -57,8 +57,8 @@ Duration MetadataStoreHealth::time_since_read() const {
   return Duration{now_ - since_ms};
 }
 
-const TopicRecord* MetadataStoreHealth::find_loaded_topic(const std::string& name) const {
-  const TopicRecord* topic = topics_.find(name);
+const topics::TopicRecord* MetadataStoreHealth::find_loaded_topic(const std::string& name) const {
+  const topics::TopicRecord* topic = topics_.find(name);
   const bool is_loaded = topic != nullptr && topic->broker_stats.at_ms == now_;
   return is_loaded ? topic : nullptr;
 }
@@ -70,7 +70,7 @@ bool MetadataStoreHealth::timeout_suggests_outage(const pulsar::Route& route) co
   constexpr std::array kListEndpoints{Endpoint::kClusters, Endpoint::kBrokers, Endpoint::kBookies, Endpoint::kTenants,
                                       Endpoint::kNamespaces};
   if (route.endpoint != Endpoint::kInternalInfo) return std::ranges::count(kListEndpoints, route.endpoint) > 0;
-  const TopicRecord* topic = find_loaded_topic(route.topic);
+  const topics::TopicRecord* topic = find_loaded_topic(route.topic);
   if (topic == nullptr || bookies_.has_unwritable_bookie()) return false;
   // Do not suspect an outage if any topic's internal-info was read in this poll. If this topic's previous request
   // failed too, any successful read since then also rules out an outage.
@@ -86,7 +86,7 @@ bool MetadataStoreHealth::is_unexplained_info_error(const model::Exchange& excha
   if (route.endpoint != Endpoint::kInternalInfo || exchange.status != 500) return false;
   if (!exchange.reason.empty()) return false;
   // Broker stats include a deleted topic until their next update, so the topic list must agree.
-  const TopicRecord* topic = find_loaded_topic(route.topic);
+  const topics::TopicRecord* topic = find_loaded_topic(route.topic);
   if (topic == nullptr || topics_.is_missing_from_list(*topic)) return false;
   // Unwritable bookies cause such a response too. An unregistered one has probably lost its session as well.
   const bool bookies_explain_it = bookies_.has_unwritable_bookie() && !bookies_.has_unregistered_bookie();

@@ -44,7 +44,7 @@ class MetadataStoreHealth {
   };
 
   // Returns null unless this poll's broker stats include the topic.
-  const TopicRecord* find_loaded_topic(const std::string& name) const;
+  const topics::TopicRecord* find_loaded_topic(const std::string& name) const;
   bool timeout_suggests_outage(const pulsar::Route& route) const;
   bool is_unexplained_info_error(const model::Exchange& exchange, const pulsar::Route& route) const;
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/units.h"
-#include "poller/inventory/topics/assemble.h"
+#include "topics/assemble.h"
 
 namespace tidemark::inventory {
 namespace {
@@ -83,15 +83,16 @@ std::vector<std::string> describe_scope(const Options& options, const std::strin
 }
 
 void add_topics(ClusterState& state, model::Snapshot& snapshot) {
-  const AssembleContext context{state.now,
-                                state.topology.stats_period(),
-                                &state.clocks,
-                                state.brokers.stats_complete(),
-                                state.brokers.has_stats() && !state.access.is_per_topic(),
-                                snapshot.defaults.cursor_names,
-                                state.access.is_per_topic() ? std::optional(2 * snapshot.interval) : std::nullopt,
-                                state.infers_unloaded_topics(),
-                                snapshot.defaults.fixed_delay_lookahead};
+  const topics::AssembleContext context{
+      state.now,
+      state.topology.stats_period(),
+      &state.clocks,
+      state.brokers.stats_complete(),
+      state.brokers.has_stats() && !state.access.is_per_topic(),
+      snapshot.defaults.cursor_names,
+      state.access.is_per_topic() ? std::optional(2 * snapshot.interval) : std::nullopt,
+      state.infers_unloaded_topics(),
+      snapshot.defaults.fixed_delay_lookahead};
   const bool clocks_changed = state.clocks.take_changed_flag();
   const std::vector<std::string_view> scalable = state.scalable.finish_poll();
   add_missing_data_notes(state, scalable, snapshot);
@@ -102,7 +103,7 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
     for (const auto& name : subscriptions) marks.all.emplace("", model::Protection::kFunction, name);
   }
   auto found = snapshot.namespaces.end();
-  InternedName current_ns;  // the namespace of `found`, kept to avoid a map lookup for each topic
+  topics::InternedName current_ns;  // the namespace of `found`, kept to avoid a map lookup for each topic
   for (auto* entry : state.topics.entries()) {
     const bool is_segment = !state.scalable.scalable_topic_containing(entry->name).empty();
     if (only_scalable && !is_segment) continue;
@@ -122,7 +123,7 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
     state.views.peek_view(index, view);
     marks.add(view);
   }
-  for (TopicRecord* record : state.topics.set_scalable_topics(scalable)) state.views.add(*record);
+  for (topics::TopicRecord* record : state.topics.set_scalable_topics(scalable)) state.views.add(*record);
   for (auto& [name, ns] : snapshot.namespaces)
     ns.untracked_topics = ns.deleted ? 0 : state.topics.rejected_topics_in(name);
 }

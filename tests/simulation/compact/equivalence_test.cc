@@ -80,7 +80,7 @@ class Simulation {
       twins_.require_same_results();
       const results::Evaluation& evaluation = twins_.compact.evaluation;
       idle += evaluation.carried_topics;
-      for (const history::TopicRecord* record : twins_.compact.history.table().sorted()) {
+      for (const topics::TopicRecord* record : twins_.compact.history.table().sorted()) {
         if (!record->carry_over.is_healthy || record->rate_in == 0) continue;
         if (record->result.unpack_view().broker_stats_at_ms == evaluation.at_ms) continue;
         ++busy;

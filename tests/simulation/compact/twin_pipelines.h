@@ -173,7 +173,7 @@ class TwinPipelines {
     for (std::string line; std::getline(lines, line);) {
       std::smatch match;
       const bool is_backlog = line.starts_with("tidemark_cursor_backlog_") && std::regex_search(line, match, backlog);
-      const history::TopicRecord* record = is_backlog ? compact.history.table().find(match.str(1)) : nullptr;
+      const topics::TopicRecord* record = is_backlog ? compact.history.table().find(match.str(1)) : nullptr;
       if (!line.starts_with('#') && (record == nullptr || !record->carry_over.is_healthy)) kept += line + "\n";
     }
     return kept;
@@ -182,7 +182,7 @@ class TwinPipelines {
   // Compares all that is remembered about the cursors. Of a topic, only the counters may be older.
   void require_same_histories() {
     REQUIRE(reference.history.size().topics == compact.history.size().topics);
-    reference.history.for_each_packed([&](std::string_view name, const history::PackedHistory& /*packed*/) {
+    reference.history.for_each_packed([&](std::string_view name, const topics::PackedHistory& /*packed*/) {
       INFO(name);
       const history::Topic expected = reference.history.unpack_topic(name).value();
       const history::Topic actual = compact.history.unpack_topic(name).value();

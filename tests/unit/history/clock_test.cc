@@ -73,7 +73,7 @@ TEST_CASE("all stored timestamps are shifted when the local clock jumps forward"
   CHECK(set.take_clock_shift() == Duration{kBehind});
   CHECK(set.take_clock_shift() == Duration{0});
   int topics = 0;
-  right.for_each_packed([&](std::string_view name, const history::PackedHistory& topic) {
+  right.for_each_packed([&](std::string_view name, const topics::PackedHistory& topic) {
     ++topics;
     history::Topic expected;
     history::unpack(topic, expected);

@@ -175,7 +175,7 @@ TEST_CASE("restore() replaces the histories of existing records, and keeps what 
   observe(history, kStart + kHour, {in_both, only_deleted, only_monitored});
   observe(history, kStart + kHour + kMinute, {in_both, only_monitored});
   REQUIRE(history.unpack_topic(only_deleted).has_value());
-  history::TopicRecord* record = history.table().find(in_both);
+  topics::TopicRecord* record = history.table().find(in_both);
   record->backlog_bytes = 500;
   record->carry_over.is_healthy = true;
 

@@ -163,12 +163,12 @@ TEST_CASE("every state and protection survives a round trip") {
 }
 
 TEST_CASE("an unchanged healthy topic packs to the same few bytes in every poll") {
-  history::PackedHistory packed = history::pack(healthy_topic(/*polls=*/2));
+  topics::PackedHistory packed = history::pack(healthy_topic(/*polls=*/2));
   const history::Topic later = healthy_topic(/*polls=*/10);
   CHECK(packed.message().size() < 40);
   CHECK(packed.message() == history::pack(later).message());
 
-  const history::PackedHistory copy = packed;
+  const topics::PackedHistory copy = packed;
   packed.mark_seen(*later.topic_level.seen_ms);
   history::Topic unpacked;
   history::unpack(packed, unpacked);
@@ -180,7 +180,7 @@ TEST_CASE("unpacking leaves nothing of the previous topic") {
   history::Topic topic = healthy_topic(/*polls=*/2);
   history::unpack(history::pack(topic_with({})), topic);
   CHECK(topic.cursors.at(0).second == CursorHistory{});
-  history::unpack(history::PackedHistory(), topic);
+  history::unpack(topics::PackedHistory(), topic);
   CHECK(topic.cursors.empty());
   CHECK(topic.topic_level == history::TopicHistory{});
 }

@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <utility>
 
-#include "history/topic/in_flight.h"
+#include "topics/in_flight.h"
 
 namespace tidemark::history {
 namespace {
@@ -51,8 +51,8 @@ void BacklogHistory::add_backlog_sample(const Observation& seen, Duration lag_wi
   if (!due) return;
   const model::TopicView& topic = seen.topic;
   const auto published = topic.messages_in.value_or(0);
-  const Traffic traffic{topic.rate_in, published, topic.bytes_in.value_or(0), topic.backlog_bytes.value_or(0)};
-  const bool keeps_up = has_consumer(cursor) && is_in_flight(backlog_seconds(traffic, *due), lag_floor);
+  const topics::Traffic traffic{topic.rate_in, published, topic.bytes_in.value_or(0), topic.backlog_bytes.value_or(0)};
+  const bool keeps_up = has_consumer(cursor) && topics::is_in_flight(topics::backlog_seconds(traffic, *due), lag_floor);
   if (*due <= 0 || keeps_up) return samples.clear();
   const bool was_reloaded = published < samples.newest().value_or(Sample{}).counter;
   if (was_reloaded) samples.clear();

@@ -13,26 +13,26 @@ namespace {
 
 // Whether the topic has closed ledgers, the only ones to which retention applies. The last ledger of an unloaded topic
 // counts too, because the next load closes it.
-bool has_closed_ledgers(const TopicRecord& entry, bool loaded) {
+bool has_closed_ledgers(const topics::TopicRecord& entry, bool loaded) {
   if (loaded) return entry.internal.response.unpack().ledgers.size() > 1;
-  const auto ledgers = history::known_ledgers(entry, TopicResponses(entry), model::Loaded::kNo);
+  const auto ledgers = topics::known_ledgers(entry, topics::TopicResponses(entry), model::Loaded::kNo);
   return std::ranges::any_of(ledgers.list(), [](const auto& ledger) { return ledger.bytes > 0; });
 }
 
-bool has_backlog_or_expired_messages(const TopicRecord& entry) {
+bool has_backlog_or_expired_messages(const topics::TopicRecord& entry) {
   return std::ranges::any_of(entry.stats.response.unpack().subscriptions, [](const auto& item) {
     return item.expired_ms || item.expired_total > 0 || item.delayed_entries > 0 || item.backlog_entries > 0;
   });
 }
 
-bool may_reach_quota(const TopicRecord& entry) {
+bool may_reach_quota(const topics::TopicRecord& entry) {
   const auto stats = entry.stats.response.unpack();
   return (stats.quota_bytes >= model::BacklogQuota::kMinBytes && stats.backlog_bytes >= *stats.quota_bytes / 2) ||
          (stats.quota_seconds > 0 && stats.backlog_bytes > 0);
 }
 
 // Whether the topic's compaction cursor may have a backlog. An unloaded topic does not report one.
-bool may_await_compaction(const TopicRecord& entry, bool loaded) {
+bool may_await_compaction(const topics::TopicRecord& entry, bool loaded) {
   constexpr std::string_view kCompactor = "__compaction";
   if (!loaded) {
     const auto info = entry.info.response.unpack();
@@ -44,8 +44,8 @@ bool may_await_compaction(const TopicRecord& entry, bool loaded) {
 }
 
 // Whether the responses prove that the topic holds no message in this poll.
-bool is_proven_empty(const TopicRecord& entry, TimeMs now) {
-  const TopicResponses responses(entry);
+bool is_proven_empty(const topics::TopicRecord& entry, TimeMs now) {
+  const topics::TopicResponses responses(entry);
   if (responses.internal == nullptr || !pulsar::is_empty(*responses.internal)) return false;
   if (entry.internal.at_ms == now) return true;
   return entry.broker_stats.at_ms == now && responses.broker_stats->storage_bytes == 0 &&
@@ -53,7 +53,7 @@ bool is_proven_empty(const TopicRecord& entry, TimeMs now) {
 }
 
 // Returns the cursors that have no consumer, as far as the topic's latest response shows.
-std::vector<std::string> consumerless_cursors(const TopicRecord& entry, bool loaded) {
+std::vector<std::string> consumerless_cursors(const topics::TopicRecord& entry, bool loaded) {
   std::vector<std::string> names;
   if (!loaded) {
     for (auto& cursor : entry.info.response.unpack().cursors) names.push_back(std::move(cursor.name));
@@ -67,9 +67,9 @@ std::vector<std::string> consumerless_cursors(const TopicRecord& entry, bool loa
 
 // Whether the publish time of the oldest backlog message is needed to determine a subscription's state. It is needed if
 // the close time of that message's ledger is unknown or too recent. `now` is on the broker's clock.
-bool needs_backlog_age(const TopicRecord& entry, TimeMs now, const Options& options) {
-  const TopicResponses responses(entry);
-  const auto ledgers = history::known_ledgers(entry, responses, model::Loaded::kYes);
+bool needs_backlog_age(const topics::TopicRecord& entry, TimeMs now, const Options& options) {
+  const topics::TopicResponses responses(entry);
+  const auto ledgers = topics::known_ledgers(entry, responses, model::Loaded::kYes);
   return std::ranges::any_of(responses.stats->subscriptions, [&](const auto& item) {
     const auto* cursor = find_named(responses.internal->cursors, item.name);
     if (!item.durable || item.earliest_publish_ms || cursor == nullptr || !cursor->mark_delete) return false;
@@ -159,7 +159,7 @@ bool PolicyRequests::should_request(const model::TopicName& name, bool loaded) {
 
 // The backlog's age gets its own stats request, because the broker must read from the bookies to answer it. If that
 // read fails, the topic's other stats are still available.
-void PolicyRequests::queue_backlog_age(TopicRecord& entry, pulsar::Endpoint after, const std::string& broker) {
+void PolicyRequests::queue_backlog_age(topics::TopicRecord& entry, pulsar::Endpoint after, const std::string& broker) {
   const auto now = state_.now;
   const bool inspected = entry.stats.at_ms == now && entry.internal.at_ms == now && entry.info.response;
   if (!inspected || entry.rare().backlog_age_read_ms == now || !state_.topology.reports_backlog_age()) return;

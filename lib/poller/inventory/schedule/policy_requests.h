@@ -62,7 +62,7 @@ class PolicyRequests {
   // cached policies if the topic cannot have any.
   bool should_request(const model::TopicName& name, bool loaded);
   // Requests the publish time of the oldest unacknowledged messages if the topic's ledgers do not show their age.
-  void queue_backlog_age(TopicRecord& entry, pulsar::Endpoint after, const std::string& broker);
+  void queue_backlog_age(topics::TopicRecord& entry, pulsar::Endpoint after, const std::string& broker);
   // Lists the functions and sinks of each namespace that appears in a subscription name. A function's subscription is
   // named "tenant/namespace/function" by default.
   void queue_functions(const std::vector<std::string>& subscriptions, bool loaded, const std::string& broker);

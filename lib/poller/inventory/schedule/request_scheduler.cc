@@ -41,17 +41,17 @@ bool reaches_only_some_brokers(const ClusterState& state) {
 }
 
 // Returns why a topic is in a broker's queue, for the debug log.
-const char* queue_reason(const TopicRecord& entry) {
+const char* queue_reason(const topics::TopicRecord& entry) {
   if (entry.missing_since_ms) return "load_topics";
-  if (entry.schedule.reason == InspectionReason::kNoConsumer) return "no_consumer";
-  if (entry.schedule.reason == InspectionReason::kUnconsumedBacklog) return "unconsumed_backlog";
-  if (entry.schedule.reason == InspectionReason::kAnomaly) return "anomaly";
+  if (entry.schedule.reason == topics::InspectionReason::kNoConsumer) return "no_consumer";
+  if (entry.schedule.reason == topics::InspectionReason::kUnconsumedBacklog) return "unconsumed_backlog";
+  if (entry.schedule.reason == topics::InspectionReason::kAnomaly) return "anomaly";
   if (entry.schedule.forced) return "changed";
   if (entry.is_only_large()) return "large";
   return entry.schedule.due_ms ? "ledger_scan" : "healthy_sample";
 }
 
-TopicRecord& dequeue(std::deque<TopicRecord*>& queue, FirstReadTracker::Kind kind) {
+topics::TopicRecord& dequeue(std::deque<topics::TopicRecord*>& queue, topics::FirstReadTracker::Kind kind) {
   auto& entry = *queue.front();
   queue.pop_front();
   entry.first_reads.on_dequeued(kind);
@@ -115,7 +115,7 @@ void RequestScheduler::rebuild_queues() {
   }
   scheduled_reads_ = 0;
   sweep_.rebuild();
-  std::vector<TopicRecord*> infos(sweep_.queue().begin(), sweep_.queue().end());
+  std::vector<topics::TopicRecord*> infos(sweep_.queue().begin(), sweep_.queue().end());
   if (!state_.access.is_per_topic()) {
     queue_due_inspections();
     infos = queue_internal_info_requests();
@@ -138,7 +138,7 @@ void RequestScheduler::rebuild_queues() {
       if (name && name->partition && parents.insert(name->parent).second)
         partition_count_queue_.emplace_back(name->parent);
     };
-    std::ranges::for_each(infos, queue_parent, &TopicRecord::name);
+    std::ranges::for_each(infos, queue_parent, &topics::TopicRecord::name);
     // Request the partition counts of other topics too, to find leftovers such as partition 7 of a topic with 4
     // partitions. Limit these requests to keep the scan fast. A leftover partition has no clients, so its topic was
     // usually queued above.
@@ -159,14 +159,14 @@ void RequestScheduler::queue_due_inspections() {
     // A stats request loads an unloaded topic, so queue only topics that a broker reported as loaded in this poll.
     if ((due || unread) && entry->broker_stats.at_ms == state_.now) {
       inspection_queues_[entry->owner].push_back(entry);
-      entry->first_reads.on_queued(FirstReadTracker::kInspection);
-      if (!entry->schedule.forced && entry->schedule.reason != InspectionReason::kAnomaly) ++scheduled_reads_;
+      entry->first_reads.on_queued(topics::FirstReadTracker::kInspection);
+      if (!entry->schedule.forced && entry->schedule.reason != topics::InspectionReason::kAnomaly) ++scheduled_reads_;
     }
     const bool unloaded = entry->missing_since_ms && entry->listed_ms;
     if (state_.options.load_topics && unloaded && !entry->schedule.requested_ms) {
       // An unloaded topic has no known owner. Any broker accepts the request and redirects it.
       inspection_queues_[brokers[std::hash<std::string>{}(entry->name) % brokers.size()]].push_back(entry);
-      entry->first_reads.on_queued(FirstReadTracker::kInspection);
+      entry->first_reads.on_queued(topics::FirstReadTracker::kInspection);
     }
   }
   // Read system topics first: if __change_events is empty, its namespace needs no topic policy requests.
@@ -186,11 +186,11 @@ void RequestScheduler::queue_healthy_samples() {
   const auto seconds = static_cast<double>(options.interval.count()) / 1000;
   auto budget = std::max(1L, std::lround(options.healthy_sample_ratio * options.topic_rate() * seconds));
   const auto entries = state_.topics.entries();
-  auto it = std::ranges::upper_bound(entries, last_sampled_topic_, {}, &TopicRecord::name);
+  auto it = std::ranges::upper_bound(entries, last_sampled_topic_, {}, &topics::TopicRecord::name);
   for (std::size_t visited = 0; visited < entries.size() && budget > 0; ++visited, ++it) {
     if (it == entries.end()) it = entries.begin();
     auto& entry = **it;
-    if (entry.schedule.reason != InspectionReason::kNone || entry.schedule.due_ms) continue;
+    if (entry.schedule.reason != topics::InspectionReason::kNone || entry.schedule.due_ms) continue;
     if (entry.broker_stats.at_ms != state_.now || entry.stats.at_ms == state_.now) continue;
     inspection_queues_[entry.owner].push_back(&entry);
     last_sampled_topic_ = entry.name;
@@ -212,7 +212,7 @@ bool RequestScheduler::is_metadata_store_probe_due() const {
 void RequestScheduler::queue_metadata_store_probe() {
   const auto entries = state_.topics.entries();
   const auto start = random_();
-  TopicRecord* probe = nullptr;
+  topics::TopicRecord* probe = nullptr;
   for (std::size_t i = 0; i < entries.size(); ++i) {
     auto* entry = entries[(start + i) % entries.size()];
     if (entry->system || entry->broker_stats.at_ms != state_.now) continue;
@@ -229,12 +229,12 @@ void RequestScheduler::queue_metadata_store_probe() {
   queue.push_front(probe);
 }
 
-std::vector<TopicRecord*> RequestScheduler::queue_internal_info_requests() {
+std::vector<topics::TopicRecord*> RequestScheduler::queue_internal_info_requests() {
   const IntervalsByTopic intervals(state_.options);
   const bool reads_unreported = some_brokers_sent_no_stats(state_);
-  std::vector<TopicRecord*> due;
+  std::vector<topics::TopicRecord*> due;
   for (auto* entry : state_.topics.entries()) {
-    const bool is_inspected = entry->schedule.reason != InspectionReason::kNone;
+    const bool is_inspected = entry->schedule.reason != topics::InspectionReason::kNone;
     const bool is_loaded = entry->broker_stats.at_ms && !entry->missing_since_ms;
     if (is_loaded && !is_inspected) continue;
     const auto& schedule = entry->rare().info_schedule;
@@ -261,17 +261,18 @@ std::vector<TopicRecord*> RequestScheduler::queue_internal_info_requests() {
     const bool is_due = schedule.requested_ms ? needs_repeat && expired : !is_paused(entry->owner);
     if (refresh || (needs_times && is_due)) due.push_back(entry);
   }
-  std::ranges::stable_partition(due, &TopicRecord::lacks_saved_size);
+  std::ranges::stable_partition(due, &topics::TopicRecord::lacks_saved_size);
   std::ranges::stable_sort(due, {}, [](const auto* entry) {
     return std::pair(sort_key(entry->rare().info_schedule.requested_ms), -entry->backlog_bytes);
   });
-  std::vector<TopicRecord*> ordered =
-      take_turns(due, [](const TopicRecord& entry) { return entry.missing_since_ms.has_value(); });
-  std::ranges::stable_partition(
-      ordered, [](const TopicRecord* entry) { return !entry->is_only_large() || entry->missing_since_ms.has_value(); });
+  std::vector<topics::TopicRecord*> ordered =
+      take_turns(due, [](const topics::TopicRecord& entry) { return entry.missing_since_ms.has_value(); });
+  std::ranges::stable_partition(ordered, [](const topics::TopicRecord* entry) {
+    return !entry->is_only_large() || entry->missing_since_ms.has_value();
+  });
   for (auto* entry : ordered) {
     internal_info_queues_[internal_info_server(entry->ns, entry->name)].push_back(entry);
-    entry->first_reads.on_queued(FirstReadTracker::kInfo);
+    entry->first_reads.on_queued(topics::FirstReadTracker::kInfo);
   }
   const auto is_daily = [&](const auto* entry) {
     return !is_within(intervals.for_topic(*entry).unloaded, entry->rare().info_schedule.requested_ms, state_.now);
@@ -285,7 +286,7 @@ void RequestScheduler::queue_ledger_scan_requests() {
   auto& pending = state_.ledger_scan.pending();
   std::set<std::string_view> queued(ledger_scan_info_queue_.begin(), ledger_scan_info_queue_.end());
   for (const auto& [server, queue] : internal_info_queues_)
-    std::ranges::transform(queue, std::inserter(queued, queued.end()), &TopicRecord::name);
+    std::ranges::transform(queue, std::inserter(queued, queued.end()), &topics::TopicRecord::name);
   std::ranges::copy_if(pending.infos, std::back_inserter(ledger_scan_info_queue_),
                        [&](const auto& topic) { return !queued.contains(topic); });
   schema_queue_.assign(pending.schemas.begin(), pending.schemas.end());
@@ -307,7 +308,7 @@ void RequestScheduler::queue_ledger_scan_requests() {
 // Whether the next stats request should also ask for the age of the backlog, which the TTL rules need. The broker must
 // read from the bookies to answer, so the age is requested only once a day, and for each new backlog of delayed
 // messages. PolicyRequests::queue_backlog_age() requests the age for other rules.
-bool RequestScheduler::ttl_needs_backlog_age(const TopicRecord& entry) const {
+bool RequestScheduler::ttl_needs_backlog_age(const topics::TopicRecord& entry) const {
   const auto read_ms = entry.rare().backlog_age_read_ms;
   const bool new_backlog = entry.has_delayed_messages && is_newer(entry.backlog_since_ms, read_ms);
   if (!new_backlog && is_within(std::chrono::days{1}, read_ms, state_.now)) return false;
@@ -322,7 +323,7 @@ std::vector<Request> RequestScheduler::next_inspection(const std::string& broker
   if (auto policies = policies_.take_for_broker(broker); !policies.empty()) return policies;
   auto& queue = inspection_queues_[broker];
   if (queue.empty() || is_paused(broker)) return {};
-  const auto& entry = dequeue(queue, FirstReadTracker::kInspection);
+  const auto& entry = dequeue(queue, topics::FirstReadTracker::kInspection);
   log_inspection(entry.name, queue_reason(entry));
   return inspection_requests_for(entry, broker);
 }
@@ -422,7 +423,7 @@ std::string RequestScheduler::choose_other_server(const Request& request) {
   return choose_server(request);
 }
 
-std::vector<Request> RequestScheduler::inspection_requests_for(const TopicRecord& entry,
+std::vector<Request> RequestScheduler::inspection_requests_for(const topics::TopicRecord& entry,
                                                                const std::string& server) const {
   auto stats = topic_request(Endpoint::kStats, server, entry.name);
   if (ttl_needs_backlog_age(entry)) stats.path = pulsar::stats_with_backlog_age_path(entry.name);
@@ -438,7 +439,7 @@ std::vector<Request> RequestScheduler::next_metadata_requests(const std::string&
   if (auto request = is_seed ? state_.scalable.next_request() : std::nullopt) return {std::move(*request)};
   auto& queue = internal_info_queues_[server];
   if (queue.empty()) return is_seed ? next_requests_for_any_broker() : std::vector<Request>{};
-  const auto& entry = dequeue(queue, FirstReadTracker::kInfo);
+  const auto& entry = dequeue(queue, topics::FirstReadTracker::kInfo);
   if (entry.missing_since_ms) log_inspection(entry.name, "unloaded");
   return {topic_request(Endpoint::kInternalInfo, state_.options.seed, entry.name)};
 }
@@ -475,7 +476,8 @@ std::size_t RequestScheduler::metadata_queue_length(const std::string& server) c
 
 std::int64_t RequestScheduler::count_unread_topics() const {
   if (inspection_queue_length() == 0) return 0;  // saves a pass over all topics in most polls
-  return std::ranges::count_if(state_.topics.entries(), &FirstReadTracker::is_pending, &TopicRecord::first_reads);
+  return std::ranges::count_if(state_.topics.entries(), &topics::FirstReadTracker::is_pending,
+                               &topics::TopicRecord::first_reads);
 }
 
 void RequestScheduler::add_status_to_snapshot(model::Snapshot& snapshot) const {

@@ -91,7 +91,7 @@ class RequestScheduler {
 
  private:
   // Topics by server. The pointers stay valid because the queues are rebuilt after every cache eviction.
-  using Queues = std::map<std::string, std::deque<TopicRecord*>>;
+  using Queues = std::map<std::string, std::deque<topics::TopicRecord*>>;
 
   std::int64_t count_unread_topics() const;
   const std::string& internal_info_server(const std::string& ns, const std::string& topic) const;
@@ -105,13 +105,13 @@ class RequestScheduler {
   // Whether the cluster has several brokers and Tidemark can send requests directly to each.
   bool can_choose_broker() const;
   // Queues the internal-info requests that are due, and returns their topics.
-  std::vector<TopicRecord*> queue_internal_info_requests();
+  std::vector<topics::TopicRecord*> queue_internal_info_requests();
   std::vector<Request> next_sweep_requests();
-  std::vector<Request> inspection_requests_for(const TopicRecord& entry, const std::string& server) const;
+  std::vector<Request> inspection_requests_for(const topics::TopicRecord& entry, const std::string& server) const;
   bool is_paused(const std::string& broker) const {
     return !state_.options.single_scan && state_.brokers.are_topic_requests_paused(broker);
   }
-  bool ttl_needs_backlog_age(const TopicRecord& entry) const;
+  bool ttl_needs_backlog_age(const topics::TopicRecord& entry) const;
 
   ClusterState& state_;
   PolicyRequests policies_{state_};

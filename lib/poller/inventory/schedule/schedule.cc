@@ -7,17 +7,17 @@ namespace tidemark::inventory {
 namespace {
 
 constexpr Duration kHour{3600000};
-Duration initial_interval(InspectionReason reason, const RefreshIntervals& intervals) {
+Duration initial_interval(topics::InspectionReason reason, const RefreshIntervals& intervals) {
   switch (reason) {
-    case InspectionReason::kNoConsumer:
+    case topics::InspectionReason::kNoConsumer:
       return intervals.no_consumer;
-    case InspectionReason::kUnconsumedBacklog:
+    case topics::InspectionReason::kUnconsumedBacklog:
       return intervals.min_for_idle_backlog;
-    case InspectionReason::kAnomaly:
+    case topics::InspectionReason::kAnomaly:
       return intervals.anomaly;
-    case InspectionReason::kLarge:
+    case topics::InspectionReason::kLarge:
       return intervals.large;
-    case InspectionReason::kNone:
+    case topics::InspectionReason::kNone:
       break;
   }
   return intervals.max_for_idle_backlog;
@@ -40,18 +40,18 @@ RefreshIntervals::RefreshIntervals(Duration abandoned_after, Duration stuck_afte
 namespace {
 
 // Whether the topic's acknowledgment holes, or its unexplained backlog bytes, are too old to be messages in flight.
-bool exceeds_messages_in_flight(const TopicRecord& entry, const RefreshIntervals& intervals) {
+bool exceeds_messages_in_flight(const topics::TopicRecord& entry, const RefreshIntervals& intervals) {
   return entry.unacknowledged_span_seconds > std::chrono::duration<float>(intervals.max_in_flight).count();
 }
 
 // Whether a subscription with consumers has a backlog that has not shrunk for at least `intervals.anomaly`.
-bool backlog_is_not_shrinking(const TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
+bool backlog_is_not_shrinking(const topics::TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
   return entry.backlog_since_ms && now - *entry.backlog_since_ms >= intervals.anomaly.count();
 }
 
 // Whether a subscription's backlog takes longer than `intervals.anomaly` to publish or to receive. This finds
 // consumers that receive messages without acknowledging them, and needs only one poll.
-bool backlog_exceeds_dispatch(const TopicRecord& entry, const RefreshIntervals& intervals) {
+bool backlog_exceeds_dispatch(const topics::TopicRecord& entry, const RefreshIntervals& intervals) {
   if (!entry.backlog_since_ms) return false;
   thread_local pulsar::BrokerStatsTopic topic;  // reused to avoid allocations
   entry.broker_stats.response.unpack(topic);
@@ -59,7 +59,7 @@ bool backlog_exceeds_dispatch(const TopicRecord& entry, const RefreshIntervals& 
       std::ranges::max(topic.subscriptions | std::views::transform(&pulsar::BrokerStatsSubscription::backlog_entries));
   // The backlog counts entries, which can be batches, but the dispatch rate counts messages. The broker reports a size
   // in bytes only for the largest backlog, so only that backlog can be converted to messages.
-  const double largest_messages = history::messages_after_slowest_cursor(topic);
+  const double largest_messages = topics::messages_after_slowest_cursor(topic);
   return std::ranges::any_of(topic.subscriptions, [&](const auto& item) {
     const auto messages =
         std::max(static_cast<double>(item.backlog_entries), item.backlog_entries == largest ? largest_messages : 0);
@@ -71,14 +71,18 @@ bool backlog_exceeds_dispatch(const TopicRecord& entry, const RefreshIntervals& 
 }
 
 // Whether a backlog may consist of delayed messages, which are counted in the topic's stats but not in broker stats.
-bool may_have_delayed_backlog(const TopicRecord& entry) { return entry.backlog_since_ms && entry.has_delayed_messages; }
+bool may_have_delayed_backlog(const topics::TopicRecord& entry) {
+  return entry.backlog_since_ms && entry.has_delayed_messages;
+}
 
-InspectionReason current_inspection_reason(const TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
-  if (!entry.broker_stats.response) return InspectionReason::kUnconsumedBacklog;
+topics::InspectionReason current_inspection_reason(const topics::TopicRecord& entry, TimeMs now,
+                                                   const RefreshIntervals& intervals) {
+  if (!entry.broker_stats.response) return topics::InspectionReason::kUnconsumedBacklog;
   const bool needs_stats = backlog_is_not_shrinking(entry, now, intervals) || may_have_delayed_backlog(entry) ||
                            backlog_exceeds_dispatch(entry, intervals) || exceeds_messages_in_flight(entry, intervals);
-  if (needs_stats) return InspectionReason::kAnomaly;
-  const InspectionReason by_size = entry.is_large() ? InspectionReason::kLarge : InspectionReason::kNone;
+  if (needs_stats) return topics::InspectionReason::kAnomaly;
+  const topics::InspectionReason by_size =
+      entry.is_large() ? topics::InspectionReason::kLarge : topics::InspectionReason::kNone;
   return std::max(by_size, entry.broker_stats_reason);
 }
 
@@ -101,13 +105,13 @@ IntervalsByTopic::IntervalsByTopic(const Options& options)
   for (auto& [selector, intervals] : override_intervals_) intervals.max_in_flight = Duration{0};
 }
 
-bool is_warning_due(const TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
+bool is_warning_due(const topics::TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
   return entry.has_subscription_warning && is_at_or_before(entry.schedule.requested_ms + intervals.with_warning, now);
 }
 
-std::vector<TopicRecord*> take_turns(std::span<TopicRecord* const> entries,
-                                     const std::function<bool(const TopicRecord&)>& is_second) {
-  std::vector<TopicRecord*> turns(2 * entries.size());
+std::vector<topics::TopicRecord*> take_turns(std::span<topics::TopicRecord* const> entries,
+                                             const std::function<bool(const topics::TopicRecord&)>& is_second) {
+  std::vector<topics::TopicRecord*> turns(2 * entries.size());
   std::size_t first = 0;
   std::size_t second = 0;
   for (auto* entry : entries) turns[is_second(*entry) ? 2 * second++ + 1 : 2 * first++] = entry;
@@ -115,25 +119,26 @@ std::vector<TopicRecord*> take_turns(std::span<TopicRecord* const> entries,
   return turns;
 }
 
-void schedule_after_broker_stats(TopicRecord& entry, bool force, TimeMs now, const RefreshIntervals& intervals) {
+void schedule_after_broker_stats(topics::TopicRecord& entry, bool force, TimeMs now,
+                                 const RefreshIntervals& intervals) {
   const auto reason = current_inspection_reason(entry, now, intervals);
   auto& schedule = entry.schedule;
   // Request the topic's stats at once if its InspectionReason has become more urgent. If the stats were already read
   // for a backlog without consumers, only shorten the interval: a consumer that keeps reconnecting would otherwise
   // trigger a request each time.
-  const bool is_anomaly = reason == InspectionReason::kAnomaly;
+  const bool is_anomaly = reason == topics::InspectionReason::kAnomaly;
   // An anomaly that comes and goes, such as the backlog of a busy replicator, also waits for its interval.
   const bool anomaly_returned = is_anomaly && schedule.interval <= intervals.anomaly;
   // A topic that has become large waits too, because its size can cross the threshold with every deleted ledger.
-  const bool can_wait =
-      schedule.reason == InspectionReason::kUnconsumedBacklog || anomaly_returned || reason == InspectionReason::kLarge;
+  const bool can_wait = schedule.reason == topics::InspectionReason::kUnconsumedBacklog || anomaly_returned ||
+                        reason == topics::InspectionReason::kLarge;
   const bool waits_for_interval = schedule.requested_ms && can_wait;
   const bool worse = reason > schedule.reason && !waits_for_interval;
   if (is_anomaly) schedule.interval = std::min(schedule.interval, intervals.anomaly);
   schedule.reason = reason;
   // Remember `force` until the topic's stats have been requested, even if the topic looks healthy in the meantime.
   schedule.forced = schedule.forced || force;
-  if (reason == InspectionReason::kNone && !schedule.forced && !entry.has_subscription_warning) {
+  if (reason == topics::InspectionReason::kNone && !schedule.forced && !entry.has_subscription_warning) {
     schedule.due_ms.reset();
     return;
   }
@@ -142,7 +147,7 @@ void schedule_after_broker_stats(TopicRecord& entry, bool force, TimeMs now, con
   if (needs_inspection_now && !schedule.due_ms) schedule.due_ms = now;
 }
 
-void schedule_after_inspection(TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
+void schedule_after_inspection(topics::TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
   auto& schedule = entry.schedule;
   const auto reason = current_inspection_reason(entry, now, intervals);
   schedule.requested_ms = now;
@@ -154,13 +159,13 @@ void schedule_after_inspection(TopicRecord& entry, TimeMs now, const RefreshInte
     schedule.interval = schedule.failures == 1 ? Duration{1} : intervals.anomaly;
     return;
   }
-  const bool grows = reason == InspectionReason::kUnconsumedBacklog && schedule.interval.count() > 0;
+  const bool grows = reason == topics::InspectionReason::kUnconsumedBacklog && schedule.interval.count() > 0;
   schedule.interval =
       grows ? std::min(2 * schedule.interval, intervals.max_for_idle_backlog) : initial_interval(reason, intervals);
   if (entry.is_large()) schedule.interval = std::min(schedule.interval, intervals.large);
 }
 
-void schedule_after_info(TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
+void schedule_after_info(topics::TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals) {
   entry.mutable_rare().info_schedule = {.requested_ms = now, .interval = intervals.info};
 }
 

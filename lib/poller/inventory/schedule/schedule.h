@@ -9,7 +9,7 @@
 
 #include "base/time.h"
 #include "poller/inventory/options.h"
-#include "poller/inventory/topics/record.h"
+#include "topics/topic_record.h"
 
 namespace tidemark::inventory {
 
@@ -43,7 +43,7 @@ class IntervalsByTopic {
  public:
   explicit IntervalsByTopic(const Options& options);
 
-  const RefreshIntervals& for_topic(const TopicRecord& entry) const {
+  const RefreshIntervals& for_topic(const topics::TopicRecord& entry) const {
     for (const auto& [selector, intervals] : override_intervals_) {
       if (selector.matches_topic(entry.name)) return intervals;
     }
@@ -57,20 +57,20 @@ class IntervalsByTopic {
 };
 
 // True if a subscription of the topic has a warning, and it is time to read its properties again.
-bool is_warning_due(const TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals);
+bool is_warning_due(const topics::TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals);
 
 // Returns the topics for which `is_second` is false and true in turns, so that neither kind waits for the other.
-std::vector<TopicRecord*> take_turns(std::span<TopicRecord* const> entries,
-                                     const std::function<bool(const TopicRecord&)>& is_second);
+std::vector<topics::TopicRecord*> take_turns(std::span<topics::TopicRecord* const> entries,
+                                             const std::function<bool(const topics::TopicRecord&)>& is_second);
 
 // Schedules the topic's stats and internalStats requests if `force` is set. For a topic that looks unhealthy, also
 // schedules them if its condition got worse or its refresh interval has elapsed.
-void schedule_after_broker_stats(TopicRecord& entry, bool force, TimeMs now, const RefreshIntervals& intervals);
+void schedule_after_broker_stats(topics::TopicRecord& entry, bool force, TimeMs now, const RefreshIntervals& intervals);
 
 // Call after a topic's stats response. Sets the time until its stats and internalStats are requested again.
-void schedule_after_inspection(TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals);
+void schedule_after_inspection(topics::TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals);
 
 // Sets the time until the topic's next internal-info request.
-void schedule_after_info(TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals);
+void schedule_after_info(topics::TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals);
 
 }  // namespace tidemark::inventory

@@ -17,31 +17,33 @@ void TopicSweep::rebuild() {
                          is_within(state_.options.topology_interval, entry->rare().not_found_ms, state_.now);
     if (waiting) continue;
     queue_.push_back(entry);
-    entry->first_reads.on_queued(FirstReadTracker::kInfo);
+    entry->first_reads.on_queued(topics::FirstReadTracker::kInfo);
   }
-  std::rotate(queue_.begin(), std::ranges::upper_bound(queue_, last_topic_, {}, &TopicRecord::name), queue_.end());
-  const auto rotation = std::ranges::stable_partition(queue_, &FirstReadTracker::is_pending, &TopicRecord::first_reads);
-  std::ranges::stable_partition(queue_.begin(), rotation.begin(), &TopicRecord::lacks_saved_size);
+  std::rotate(queue_.begin(), std::ranges::upper_bound(queue_, last_topic_, {}, &topics::TopicRecord::name),
+              queue_.end());
+  const auto rotation =
+      std::ranges::stable_partition(queue_, &topics::FirstReadTracker::is_pending, &topics::TopicRecord::first_reads);
+  std::ranges::stable_partition(queue_.begin(), rotation.begin(), &topics::TopicRecord::lacks_saved_size);
   // One rotation through a large cluster takes too long for a topic with a warning.
   const IntervalsByTopic intervals(state_.options);
-  const std::vector<TopicRecord*> in_order(rotation.begin(), rotation.end());
+  const std::vector<topics::TopicRecord*> in_order(rotation.begin(), rotation.end());
   out_of_turn_.clear();
-  for (const TopicRecord* entry : in_order) {
+  for (const topics::TopicRecord* entry : in_order) {
     const bool is_loaded = entry->load_hint == pulsar::LoadHint::kLoaded;
     if (is_loaded && is_warning_due(*entry, state_.now, intervals.for_topic(*entry))) out_of_turn_.insert(entry);
   }
-  const auto is_in_turn = [&](const TopicRecord& entry) { return !out_of_turn_.contains(&entry); };
+  const auto is_in_turn = [&](const topics::TopicRecord& entry) { return !out_of_turn_.contains(&entry); };
   std::ranges::copy(take_turns(in_order, is_in_turn), rotation.begin());
   // If there is no topic to read, refresh the topology, because no other request would show that the cluster still
   // responds.
   if (queue_.empty()) state_.topology.refresh_soon();
 }
 
-const TopicRecord& TopicSweep::next() {
+const topics::TopicRecord& TopicSweep::next() {
   auto& entry = *queue_.front();
   queue_.pop_front();
   if (!entry.first_reads.is_pending() && !out_of_turn_.contains(&entry)) last_topic_ = entry.name;
-  entry.first_reads.on_dequeued(FirstReadTracker::kInfo);
+  entry.first_reads.on_dequeued(topics::FirstReadTracker::kInfo);
   return entry;
 }
 

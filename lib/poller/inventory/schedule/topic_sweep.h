@@ -20,17 +20,17 @@ class TopicSweep {
   // needed and the queue is left empty.
   void rebuild();
   // Removes the next topic. Requires a queue that is not empty.
-  const TopicRecord& next();
-  const std::deque<TopicRecord*>& queue() const { return queue_; }
+  const topics::TopicRecord& next();
+  const std::deque<topics::TopicRecord*>& queue() const { return queue_; }
 
   // Whether to request the stats or internalStats of a topic, given the responses for it in this poll.
   bool should_request(const pulsar::Route& route) const;
 
  private:
   ClusterState& state_;
-  std::deque<TopicRecord*> queue_;
+  std::deque<topics::TopicRecord*> queue_;
   std::string last_topic_;
-  std::set<const TopicRecord*> out_of_turn_;  // queued early for a warning; they do not advance the rotation
+  std::set<const topics::TopicRecord*> out_of_turn_;  // queued early for a warning; they do not advance the rotation
 };
 
 }  // namespace tidemark::inventory

@@ -112,7 +112,7 @@ std::vector<std::string> ListCheck::take_due_rechecks(TimeMs now) {
   return names;
 }
 
-void ListCheck::compare(const std::string& ns, std::span<TopicRecord* const> topics, TimeMs at,
+void ListCheck::compare(const std::string& ns, std::span<topics::TopicRecord* const> topics, TimeMs at,
                         OptionalTime metadata_read_ms) {
   auto& known = namespaces_[ns];
   auto result = std::make_shared<ListCheckResult>();

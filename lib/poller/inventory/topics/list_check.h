@@ -14,7 +14,7 @@
 #include "base/time.h"
 #include "model/listed_topics.h"
 #include "model/snapshot.h"
-#include "poller/inventory/topics/record.h"
+#include "topics/topic_record.h"
 
 namespace tidemark::inventory {
 
@@ -38,7 +38,8 @@ class ListCheck {
   std::vector<std::string> namespaces_to_compare() const;
   // Records inconsistencies (ListFault) between a namespace's topic list, its partitioned topic list and its cached
   // `topics`, such as a missing partition. Ignores system topics. `at` is the start of the current poll.
-  void compare(const std::string& ns, std::span<TopicRecord* const> topics, TimeMs at, OptionalTime metadata_read_ms);
+  void compare(const std::string& ns, std::span<topics::TopicRecord* const> topics, TimeMs at,
+               OptionalTime metadata_read_ms);
 
   // Returns the namespaces whose topic list and partitioned topic list must be requested again, to confirm a mismatch
   // that compare() found. Further calls in the same poll return nothing.

@@ -21,7 +21,7 @@ bool has_segment(const std::vector<pulsar::Segment>& layout, std::int64_t id) {
   return std::ranges::binary_search(layout, id, {}, &pulsar::Segment::id);
 }
 
-OptionalTime last_stats_read_ms(const TopicRecord* entry) {
+OptionalTime last_stats_read_ms(const topics::TopicRecord* entry) {
   return entry != nullptr ? later_of(entry->broker_stats.at_ms, entry->stats.at_ms) : std::nullopt;
 }
 
@@ -35,7 +35,7 @@ ScalableTopics::Topic* ScalableTopics::find_or_add_topic(const std::string& name
   return monitored && topics_.size() < options_.memory.max_topics() ? &topics_[name] : nullptr;
 }
 
-void ScalableTopics::restore(RestoredTopic saved) {
+void ScalableTopics::restore(topics::RestoredTopic saved) {
   if (auto* topic = find_or_add_topic(saved.name)) topic->restored_cursors = std::move(saved.cursors);
 }
 
@@ -43,13 +43,13 @@ void ScalableTopics::drop_unselected_topics() {
   std::erase_if(topics_, [&](const auto& item) { return !options_.filter.matches_topic(item.first); });
 }
 
-bool ScalableTopics::is_loaded_in_this_poll(const TopicRecord* entry) const {
+bool ScalableTopics::is_loaded_in_this_poll(const topics::TopicRecord* entry) const {
   return entry != nullptr && later_of(entry->broker_stats.at_ms, entry->rare().seen_loaded_ms) == now_;
 }
 
 // Returns the segment's cache entry, or nullptr if nothing is known about the segment. A migrated partition is normally
 // cached under its "persistent://" name.
-TopicRecord* ScalableTopics::find_segment_entry(const Topic& topic, const pulsar::Segment& segment) const {
+topics::TopicRecord* ScalableTopics::find_segment_entry(const Topic& topic, const pulsar::Segment& segment) const {
   const auto name = topic.entries.find(segment.id);
   auto* own = name != topic.entries.end() ? cache_.find(name->second) : nullptr;
   auto* classic = segment.legacy_topic.empty() ? nullptr : cache_.find(segment.legacy_topic);
@@ -231,17 +231,17 @@ void ScalableTopics::drop_consumer_identities(std::string_view name) {
   }
 }
 
-model::TopicView ScalableTopics::view(std::string_view name, const AssembleContext& context) {
+model::TopicView ScalableTopics::view(std::string_view name, const topics::AssembleContext& context) {
   auto& [key, topic] = *topics_.find(name);
   const auto offset_ms = context.clocks != nullptr ? context.clocks->median_offset().count() : 0;
   OptionalTime newest_created_ms;
-  std::vector<SegmentView> parts;
+  std::vector<topics::SegmentView> parts;
   for (auto& segment : known_segments(topic)) {
     newest_created_ms = later_of(newest_created_ms, segment.created_ms);
     segment.sealed_ms = segment.sealed_ms - Duration{offset_ms};
-    auto& part = parts.emplace_back(SegmentView{segment});
+    auto& part = parts.emplace_back(topics::SegmentView{segment});
     if (auto* entry = find_segment_entry(topic, segment)) {
-      part.view = assemble(*entry, context);
+      part.view = topics::assemble(*entry, context);
       continue;
     }
     // A new segment takes up to one stats period to appear in the broker stats.
@@ -253,9 +253,9 @@ model::TopicView ScalableTopics::view(std::string_view name, const AssembleConte
   // stats are complete, the unknown segments must be unloaded, and so have no consumers.
   if (!topic.layout && !parts.empty())
     parts.push_back({{.id = INT64_MAX}, nullptr, context.broker_stats_complete ? OptionalTime(now_) : std::nullopt});
-  auto view = merge_segments(key, parts);
+  auto view = topics::merge_segments(key, parts);
   view.has_unseen_segments = view.has_unseen_segments || parts.empty();
-  for (const SegmentView& part : parts) {
+  for (const topics::SegmentView& part : parts) {
     if (!part.view) continue;
     view.untracked_subscriptions = std::max(view.untracked_subscriptions, part.view->untracked_subscriptions);
     view.has_too_large_stats = view.has_too_large_stats || part.view->has_too_large_stats;

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "poller/inventory/schedule/request.h"
-#include "poller/inventory/topics/assemble.h"
-#include "poller/inventory/topics/merge_segments.h"
 #include "poller/inventory/topics/topic_cache.h"
+#include "topics/assemble.h"
+#include "topics/merge_segments.h"
 
 namespace tidemark::inventory {
 
@@ -27,7 +27,7 @@ class ScalableTopics {
 
   void begin_poll(TimeMs now) { now_ = now; }
   bool may_exist(const std::string& name) const { return topics_.contains(name) && !topics_.at(name).not_found; }
-  void restore(RestoredTopic saved);
+  void restore(topics::RestoredTopic saved);
   // Call between polls, after Filter::namespaces has changed.
   void drop_unselected_topics();
   // Ingests a response of kScalableTopics, kSegmentLayout or kSegmentStats, with any status. Fails if it is invalid.
@@ -50,7 +50,7 @@ class ScalableTopics {
   // finish_poll().
   bool has_unseen_segments(std::string_view name) const;
   // Returns the merged view of the topic's segments.
-  model::TopicView view(std::string_view name, const AssembleContext& context);
+  model::TopicView view(std::string_view name, const topics::AssembleContext& context);
   // Frees the newly read consumer identities of the topic's segments, so that later views lack them.
   void drop_consumer_identities(std::string_view name);
 
@@ -68,8 +68,8 @@ class ScalableTopics {
 
   // Returns nullptr if the topic is not monitored or there are too many topics.
   Topic* find_or_add_topic(const std::string& name);
-  bool is_loaded_in_this_poll(const TopicRecord* entry) const;
-  TopicRecord* find_segment_entry(const Topic& topic, const pulsar::Segment& segment) const;
+  bool is_loaded_in_this_poll(const topics::TopicRecord* entry) const;
+  topics::TopicRecord* find_segment_entry(const Topic& topic, const pulsar::Segment& segment) const;
   std::vector<pulsar::Segment> known_segments(const Topic& topic) const;
   void assign_segments_to_topics();
   void queue_segment_stats(const std::string& name, const Topic& topic);

@@ -20,7 +20,7 @@ std::uint32_t to_saturated_count(std::size_t count) {
 }
 
 // Returns TopicSize::objects for a topic with `subscriptions`, whose names `name_of` returns.
-std::uint32_t count_objects(const TopicRecord& entry, const auto& subscriptions, auto name_of) {
+std::uint32_t count_objects(const topics::TopicRecord& entry, const auto& subscriptions, auto name_of) {
   std::size_t objects = MemoryBudget::object_count_for_name(entry.name);
   // Reserve extra capacity per subscription if the topic name is very long, because each finding copies that name.
   const std::size_t repeats = entry.name.size() / 256;
@@ -30,7 +30,7 @@ std::uint32_t count_objects(const TopicRecord& entry, const auto& subscriptions,
 }
 
 // Counts the subscriptions among `cursors` for which `may_have_finding` returns true.
-std::uint32_t count_subscriptions_if(const TopicRecord& entry, const auto& cursors, auto may_have_finding) {
+std::uint32_t count_subscriptions_if(const topics::TopicRecord& entry, const auto& cursors, auto may_have_finding) {
   std::size_t count = 0;
   for (const auto& cursor : cursors) {
     if (!may_have_finding(cursor)) continue;
@@ -50,7 +50,7 @@ std::size_t packed_size(const auto& response) {
 }
 
 // Returns TopicSize::packed_bytes of an evaluated topic. The previous history and results can still be in use.
-std::uint32_t measure_packed_bytes(const TopicRecord& entry) {
+std::uint32_t measure_packed_bytes(const topics::TopicRecord& entry) {
   const std::size_t responses = entry.broker_stats.response.packed_bytes() + entry.inspection_bytes();
   const std::size_t evaluated = entry.history.message().size() + entry.result.packed_bytes();
   return to_saturated_count(responses + 2 * evaluated);
@@ -69,15 +69,15 @@ bool TopicCache::is_supported(std::string_view topic) {
   return name && (name->domain == model::Domain::kPersistent || model::parse_segment(topic));
 }
 
-TopicRecord* TopicCache::find(std::string_view topic) const {
+topics::TopicRecord* TopicCache::find(std::string_view topic) const {
   if (model::is_scalable(topic)) return nullptr;
   return entries_.find(topic);
 }
 
-std::span<TopicRecord* const> TopicCache::set_scalable_topics(std::span<const std::string_view> names) {
-  const std::span<TopicRecord* const> known = entries_with_prefix(model::kScalablePrefix);
-  if (std::ranges::equal(known, names, std::equal_to<>{}, &TopicRecord::name)) return known;
-  entries_.erase_if([&](const TopicRecord& record) {
+std::span<topics::TopicRecord* const> TopicCache::set_scalable_topics(std::span<const std::string_view> names) {
+  const std::span<topics::TopicRecord* const> known = entries_with_prefix(model::kScalablePrefix);
+  if (std::ranges::equal(known, names, std::equal_to<>{}, &topics::TopicRecord::name)) return known;
+  entries_.erase_if([&](const topics::TopicRecord& record) {
     const std::string_view name = record.name;
     return model::is_scalable(name) && !std::ranges::binary_search(names, name);
   });
@@ -87,7 +87,7 @@ std::span<TopicRecord* const> TopicCache::set_scalable_topics(std::span<const st
   return entries_with_prefix(model::kScalablePrefix);
 }
 
-TopicRecord* TopicCache::find_or_add_topic(const std::string& topic, Source source) {
+topics::TopicRecord* TopicCache::find_or_add_topic(const std::string& topic, Source source) {
   if (auto* found = find(topic)) return found;
   const auto name = model::parse_topic(topic);
   if (!is_supported(topic) || model::is_excluded_topic(*name) || !options_.filter.matches_topic(topic)) return nullptr;
@@ -128,13 +128,14 @@ std::size_t TopicCache::limit_bytes(bool is_new_or_optional) const {
   return limit - std::min(limit, reserve);
 }
 
-void TopicCache::set_size(TopicRecord& entry, const TopicSize& size) {
+void TopicCache::set_size(topics::TopicRecord& entry, const topics::TopicSize& size) {
   used_bytes_ -= MemoryBudget::estimate_topic_bytes(entry.name, entry.size);
   used_bytes_ += MemoryBudget::estimate_topic_bytes(entry.name, size);
   entry.size = size;
 }
 
-bool TopicCache::resize(TopicRecord& entry, const TopicSize& size, std::size_t subscriptions, Source source) {
+bool TopicCache::resize(topics::TopicRecord& entry, const topics::TopicSize& size, std::size_t subscriptions,
+                        Source source) {
   const std::size_t old_bytes = MemoryBudget::estimate_topic_bytes(entry.name, entry.size);
   const std::size_t new_bytes = MemoryBudget::estimate_topic_bytes(entry.name, size);
   const bool is_new_topic = entry.size.objects == 0 && source != Source::kSavedState;
@@ -149,15 +150,15 @@ bool TopicCache::resize(TopicRecord& entry, const TopicSize& size, std::size_t s
   return true;
 }
 
-bool TopicCache::reserve(TopicRecord& entry, const pulsar::BrokerStatsTopic& response) {
+bool TopicCache::reserve(topics::TopicRecord& entry, const pulsar::BrokerStatsTopic& response) {
   // A subscription without a consumer becomes idle or unused in time. Any other backlog is normal, unless the topic's
   // earlier stats showed an anomaly.
-  const bool has_anomaly = entry.schedule.reason == InspectionReason::kAnomaly;
+  const bool has_anomaly = entry.schedule.reason == topics::InspectionReason::kAnomaly;
   const auto may_be_stuck = [&](const auto& cursor) { return has_anomaly && cursor.backlog_entries > 0; };
   const auto may_have_finding = [&](const auto& subscription) {
     return subscription.consumers.value_or(0) == 0 || may_be_stuck(subscription);
   };
-  TopicSize size = entry.size;
+  topics::TopicSize size = entry.size;
   size.objects = count_objects(entry, response.subscriptions, &pulsar::BrokerStatsSubscription::name);
   for (const pulsar::Replicator& replicator : response.replicators)
     size.objects = to_saturated_count(size.objects + MemoryBudget::object_count_for_name(replicator.cluster));
@@ -166,32 +167,32 @@ bool TopicCache::reserve(TopicRecord& entry, const pulsar::BrokerStatsTopic& res
   return resize(entry, size, response.subscriptions.size());
 }
 
-bool TopicCache::reserve(TopicRecord& entry, const pulsar::TopicStats& response) {
+bool TopicCache::reserve(topics::TopicRecord& entry, const pulsar::TopicStats& response) {
   const auto has_no_consumer = [](const auto& subscription) { return subscription.consumers.empty(); };
-  TopicSize size = entry.size;
+  topics::TopicSize size = entry.size;
   size.objects = count_objects(entry, response.subscriptions, &pulsar::StatsSubscription::name);
   size.possible_findings = count_subscriptions_if(entry, response.subscriptions, has_no_consumer);
   return resize(entry, size, response.subscriptions.size());
 }
 
-bool TopicCache::reserve(TopicRecord& entry, const pulsar::InternalInfo& response, bool is_unloaded) {
+bool TopicCache::reserve(topics::TopicRecord& entry, const pulsar::InternalInfo& response, bool is_unloaded) {
   // The metadata does not show consumers, so it cannot overrule the broker stats that were refused in this poll.
   if (entry.is_oversized() && entry.rare().seen_loaded_ms == now_) return false;
   const auto every_cursor = [](const auto& /*cursor*/) { return true; };
-  TopicSize size = entry.size;
+  topics::TopicSize size = entry.size;
   size.objects = count_objects(entry, response.cursors, &pulsar::InfoCursor::name);
   if (is_unloaded) size.possible_findings = count_subscriptions_if(entry, response.cursors, every_cursor);
   return resize(entry, size, response.cursors.size());
 }
 
-bool TopicCache::is_inspection_optional(const TopicRecord& entry) const {
+bool TopicCache::is_inspection_optional(const topics::TopicRecord& entry) const {
   const bool is_daemon = !options_.single_scan && !options_.replay;
   return is_daemon && entry.broker_stats.at_ms == now_ && !entry.looks_unhealthy();
 }
 
-bool TopicCache::charge_response(TopicRecord& entry, std::size_t old_bytes, std::size_t new_bytes) {
+bool TopicCache::charge_response(topics::TopicRecord& entry, std::size_t old_bytes, std::size_t new_bytes) {
   const std::size_t with_both = entry.size.packed_bytes + kCopiesOfResponse * new_bytes;
-  TopicSize size = entry.size;
+  topics::TopicSize size = entry.size;
   size.packed_bytes = to_saturated_count(with_both - std::min(with_both, kCopiesOfResponse * old_bytes));
   const std::size_t old_excess = MemoryBudget::excess_bytes(entry.size);
   const std::size_t new_excess = MemoryBudget::excess_bytes(size);
@@ -204,7 +205,7 @@ bool TopicCache::charge_response(TopicRecord& entry, std::size_t old_bytes, std:
 }
 
 template <class Response>
-bool TopicCache::charge_with_ledgers(TopicRecord& entry, std::size_t old_bytes, Response& response) {
+bool TopicCache::charge_with_ledgers(topics::TopicRecord& entry, std::size_t old_bytes, Response& response) {
   const bool is_optional = is_inspection_optional(entry);
   const std::uint32_t ledgers = to_saturated_count(response.ledgers.size());
   const std::uint32_t added = ledgers - std::min(ledgers, entry.size.ledgers);
@@ -218,35 +219,35 @@ bool TopicCache::charge_with_ledgers(TopicRecord& entry, std::size_t old_bytes, 
     return true;
   }
   if (!is_optional) return false;
-  history::omit_old_ledgers(response);
+  topics::omit_old_ledgers(response);
   return charge_response(entry, old_bytes, packed_size(response));
 }
 
-bool TopicCache::charge(TopicRecord& entry, const pulsar::TopicStats& response) {
+bool TopicCache::charge(topics::TopicRecord& entry, const pulsar::TopicStats& response) {
   entry.refused_stats = !charge_response(entry, entry.stats.response.packed_bytes(), packed_size(response));
   return !entry.refused_stats;
 }
 
-bool TopicCache::charge(TopicRecord& entry, pulsar::InternalStats& response) {
+bool TopicCache::charge(topics::TopicRecord& entry, pulsar::InternalStats& response) {
   entry.refused_internal_stats = !charge_with_ledgers(entry, entry.internal.response.packed_bytes(), response);
   return !entry.refused_internal_stats;
 }
 
-bool TopicCache::charge(TopicRecord& entry, pulsar::InternalInfo& response) {
+bool TopicCache::charge(topics::TopicRecord& entry, pulsar::InternalInfo& response) {
   entry.refused_info = !charge_with_ledgers(entry, entry.info.response.packed_bytes(), response);
   return !entry.refused_info;
 }
 
-bool TopicCache::has_expired_inspection(const TopicRecord& entry) const {
+bool TopicCache::has_expired_inspection(const topics::TopicRecord& entry) const {
   const OptionalTime inspected_ms = latest_of({entry.stats.at_ms, entry.internal.at_ms, entry.info.at_ms});
   const Duration lifetime =
-      history::inspection_lifetime(entry.schedule.interval, options_.interval, topology_.stats_period());
+      topics::inspection_lifetime(entry.schedule.interval, options_.interval, topology_.stats_period());
   return is_newer(now_, inspected_ms + lifetime);
 }
 
-void TopicCache::drop_old_ledgers(TopicRecord& entry) {
+void TopicCache::drop_old_ledgers(topics::TopicRecord& entry) {
   entry.drop_old_ledgers();
-  TopicSize size = entry.size;
+  topics::TopicSize size = entry.size;
   size.ledgers = 0;
   size.packed_bytes = to_saturated_count(kCopiesOfResponse * entry.inspection_bytes());
   set_size(entry, size);
@@ -254,16 +255,16 @@ void TopicCache::drop_old_ledgers(TopicRecord& entry) {
 
 void TopicCache::update_inspected_topics(bool keeps_all_ledgers) {
   keeps_all_ledgers_ = keeps_all_ledgers;
-  std::vector<TopicRecord*> optional;
+  std::vector<topics::TopicRecord*> optional;
   std::size_t optional_bytes = 0;
-  for (TopicRecord* entry : entries()) {
+  for (topics::TopicRecord* entry : entries()) {
     if (entry->size.ledgers == 0) continue;
     const bool may_drop = !keeps_all_ledgers && is_inspection_optional(*entry);
     if (may_drop && has_expired_inspection(*entry)) {
       drop_old_ledgers(*entry);
       continue;
     }
-    TopicSize size = entry->size;
+    topics::TopicSize size = entry->size;
     size.packed_bytes = measure_packed_bytes(*entry);
     set_size(*entry, size);
     if (!may_drop) continue;
@@ -275,8 +276,8 @@ void TopicCache::update_inspected_topics(bool keeps_all_ledgers) {
   const std::size_t missing_bytes = options_.memory.max_topic_bytes() - limit_bytes(/*is_new_or_optional=*/false);
   required_bytes_ = used_bytes_ - optional_bytes + missing_bytes;
   optional_ledgers_ = 0;
-  std::ranges::stable_sort(optional, std::greater{}, &TopicRecord::storage_bytes);
-  for (TopicRecord* entry : optional) {
+  std::ranges::stable_sort(optional, std::greater{}, &topics::TopicRecord::storage_bytes);
+  for (topics::TopicRecord* entry : optional) {
     const std::size_t max_ledgers = options_.memory.max_optional_ledgers(required_bytes_, entry->is_large());
     if (optional_ledgers_ + entry->size.ledgers <= max_ledgers) {
       optional_ledgers_ += entry->size.ledgers;
@@ -286,11 +287,11 @@ void TopicCache::update_inspected_topics(bool keeps_all_ledgers) {
   }
 }
 
-void TopicCache::restore(RestoredTopic topic) {
+void TopicCache::restore(topics::RestoredTopic topic) {
   auto* entry = find_or_add_topic(topic.name, Source::kSavedState);
   if (entry == nullptr) return;
-  const TopicSize size{.objects = count_objects(*entry, topic.cursors, std::identity{}),
-                       .possible_findings = topic.cursors_with_finding};
+  const topics::TopicSize size{.objects = count_objects(*entry, topic.cursors, std::identity{}),
+                               .possible_findings = topic.cursors_with_finding};
   if (!resize(*entry, size, topic.cursors.size(), Source::kSavedState)) return;
   entry->epoch = topic.epoch;
   entry->has_delayed_messages = topic.has_delayed_messages;
@@ -321,7 +322,7 @@ void TopicCache::mark_unreported_as_unloaded() {
   }
 }
 
-bool TopicCache::should_evict(const TopicRecord& entry, OptionalTime metadata_read_ms) const {
+bool TopicCache::should_evict(const topics::TopicRecord& entry, OptionalTime metadata_read_ms) const {
   constexpr Duration kEvictUnreadableAfter = std::chrono::days{30};
   if (entry.broker_stats.at_ms == now_) return false;
   // Segments of scalable topics appear in no topic list. ScalableTopics::update() sets `listed_ms` in every poll on the
@@ -342,7 +343,7 @@ bool TopicCache::should_evict(const TopicRecord& entry, OptionalTime metadata_re
 
 void TopicCache::evict(OptionalTime metadata_read_ms) {
   const bool checks_selection = std::exchange(may_hold_unselected_topics_, false);
-  entries_.erase_if([&](const TopicRecord& entry) {
+  entries_.erase_if([&](const topics::TopicRecord& entry) {
     const bool is_unselected = checks_selection && !options_.filter.matches_topic(entry.name);
     if (!is_unselected && !should_evict(entry, metadata_read_ms)) return false;
     if (model::is_scalable(entry.name)) return false;
@@ -358,13 +359,13 @@ void TopicCache::evict(OptionalTime metadata_read_ms) {
   });
 }
 
-std::span<TopicRecord* const> TopicCache::entries_with_prefix(std::string_view prefix) {
+std::span<topics::TopicRecord* const> TopicCache::entries_with_prefix(std::string_view prefix) {
   const auto start_of_name = [&](const auto* entry) { return std::string_view(entry->name).substr(0, prefix.size()); };
   return std::ranges::equal_range(entries_.sorted(), prefix, {}, start_of_name);
 }
 
-std::vector<TopicRecord*> TopicCache::find_topic_and_partitions(const std::string& topic) {
-  std::vector<TopicRecord*> found;
+std::vector<topics::TopicRecord*> TopicCache::find_topic_and_partitions(const std::string& topic) {
+  std::vector<topics::TopicRecord*> found;
   if (auto* exact = find(topic)) found.push_back(exact);
   for (auto* entry : entries_with_prefix(topic + "-partition-")) {
     if (model::parse_topic(entry->name)->parent == topic) found.push_back(entry);
@@ -387,7 +388,7 @@ std::int64_t TopicCache::rejected_topics_in(const std::string& ns) const {
 model::Untracked TopicCache::count_untracked() {
   model::Untracked untracked;
   for (const auto& [ns, counts] : rejected_) untracked.topics += rejected_topics_in(ns);
-  for (const TopicRecord* entry : entries_.sorted()) {
+  for (const topics::TopicRecord* entry : entries_.sorted()) {
     untracked.subscriptions += entry->untracked_subscriptions;
     // An unloaded topic needs only its internal-info.
     const bool lacks_stats = (entry->refused_stats || entry->refused_internal_stats) && !entry->missing_since_ms;

@@ -9,10 +9,10 @@
 #include <string_view>
 #include <vector>
 
-#include "history/record/topic_table.h"
 #include "poller/inventory/options.h"
-#include "poller/inventory/topics/record.h"
 #include "poller/inventory/topology.h"
+#include "topics/topic_record.h"
+#include "topics/topic_table.h"
 
 namespace tidemark::inventory {
 
@@ -25,7 +25,7 @@ class TopicCache {
   enum class Source { kBrokerStats, kTopicList, kSavedState, kOther };
 
   // The arguments must outlive the cache. `table` must have no records yet.
-  TopicCache(const Options& options, Topology& topology, history::TopicTable& table)
+  TopicCache(const Options& options, Topology& topology, topics::TopicTable& table)
       : options_(options), topology_(topology), entries_(table) {}
 
   void begin_poll(TimeMs now);
@@ -38,26 +38,26 @@ class TopicCache {
   // Whether the name is that of a classic persistent topic or of a segment, the two kinds that the cache stores.
   static bool is_supported(std::string_view topic);
   // Finds a topic in the cache or adds it. Returns nullptr if the topic is not monitored or the cache is full.
-  TopicRecord* find_or_add_topic(const std::string& topic, Source source = Source::kOther);
+  topics::TopicRecord* find_or_add_topic(const std::string& topic, Source source = Source::kOther);
   // Call reserve() before storing a response in `entry`. It charges the topic for the subscriptions in the response. If
   // they do not fit, it marks the topic as oversized and returns false, and the response must not be stored.
-  bool reserve(TopicRecord& entry, const pulsar::BrokerStatsTopic& response);
-  bool reserve(TopicRecord& entry, const pulsar::TopicStats& response);
-  bool reserve(TopicRecord& entry, const pulsar::InternalInfo& response, bool is_unloaded);
+  bool reserve(topics::TopicRecord& entry, const pulsar::BrokerStatsTopic& response);
+  bool reserve(topics::TopicRecord& entry, const pulsar::TopicStats& response);
+  bool reserve(topics::TopicRecord& entry, const pulsar::InternalInfo& response, bool is_unloaded);
   // Call charge() before storing the response of an inspection, after any reserve(). It charges the topic for the
   // packed size of the response. Returns false if that does not fit, and the response must then not be stored. A
   // healthy topic's response loses its old ledgers if there is no room for them.
-  bool charge(TopicRecord& entry, const pulsar::TopicStats& response);
-  bool charge(TopicRecord& entry, pulsar::InternalStats& response);
-  bool charge(TopicRecord& entry, pulsar::InternalInfo& response);
+  bool charge(topics::TopicRecord& entry, const pulsar::TopicStats& response);
+  bool charge(topics::TopicRecord& entry, pulsar::InternalStats& response);
+  bool charge(topics::TopicRecord& entry, pulsar::InternalInfo& response);
   // Whether the topic's state does not depend on an inspection, because this poll's broker stats show it to be healthy.
-  bool is_inspection_optional(const TopicRecord& entry) const;
+  bool is_inspection_optional(const topics::TopicRecord& entry) const;
   // Charges each inspected topic for the packed size of its record. Then drops the old ledgers of the healthy topics
   // whose inspection has expired, and of the smallest ones until the rest fit. Call once per poll, after the broker
   // stats. With `keeps_all_ledgers`, ledgers are dropped in this poll only if a response does not fit otherwise.
   void update_inspected_topics(bool keeps_all_ledgers);
   // Adds a topic from saved state. Its name is added even to a full cache, so that the topic does not count as deleted.
-  void restore(RestoredTopic topic);
+  void restore(topics::RestoredTopic topic);
 
   // Call after Filter::namespaces has changed. The next evict() drops the topics that are no longer selected.
   void on_selection_changed();
@@ -72,26 +72,28 @@ class TopicCache {
   void evict(OptionalTime metadata_read_ms);
 
   // Returns nullptr if the topic is not in the cache.
-  TopicRecord* find(std::string_view topic) const;
+  topics::TopicRecord* find(std::string_view topic) const;
   // entries() returns the "persistent://" topics and segments() the segments of scalable topics, in name order. They
   // are separate because the ordinary topic endpoints do not work for segments. A span is valid until a topic is added
   // or evicted.
-  std::span<TopicRecord* const> entries() { return entries_with_prefix("persistent://"); }
-  std::span<TopicRecord* const> segments() { return entries_with_prefix("segment://"); }
-  std::span<TopicRecord* const> in_namespace(const std::string& ns) {
+  std::span<topics::TopicRecord* const> entries() { return entries_with_prefix("persistent://"); }
+  std::span<topics::TopicRecord* const> segments() { return entries_with_prefix("segment://"); }
+  std::span<topics::TopicRecord* const> in_namespace(const std::string& ns) {
     return entries_with_prefix("persistent://" + ns + '/');
   }
   // Makes `names`, which must be sorted, the scalable topics that have a record, and returns those records. They have
   // no reported data, because that is in the records of their segments, and the other functions never return them.
-  std::span<TopicRecord* const> set_scalable_topics(std::span<const std::string_view> names);
+  std::span<topics::TopicRecord* const> set_scalable_topics(std::span<const std::string_view> names);
   // Returns the cached state of a topic and of each of its partitions.
-  std::vector<TopicRecord*> find_topic_and_partitions(const std::string& topic);
+  std::vector<topics::TopicRecord*> find_topic_and_partitions(const std::string& topic);
   // When the namespace's topic list was last read completely.
   OptionalTime listed_ms(const std::string& ns) const;
   // Whether the last complete topic list of its namespace lacks the topic. False if no list has been read.
-  bool is_missing_from_list(const TopicRecord& entry) const { return entry.is_missing_from_list(listed_ms(entry.ns)); }
+  bool is_missing_from_list(const topics::TopicRecord& entry) const {
+    return entry.is_missing_from_list(listed_ms(entry.ns));
+  }
   // Whether the namespace's topic list was read after the topic disappeared from the broker stats.
-  bool has_list_since_unload(const TopicRecord& entry) const {
+  bool has_list_since_unload(const topics::TopicRecord& entry) const {
     const OptionalTime list_read_ms = listed_ms(entry.ns);
     return list_read_ms && !is_newer(entry.missing_since_ms, list_read_ms);
   }
@@ -107,24 +109,25 @@ class TopicCache {
     std::int64_t in_current_list = 0;
   };
 
-  std::span<TopicRecord* const> entries_with_prefix(std::string_view prefix);
+  std::span<topics::TopicRecord* const> entries_with_prefix(std::string_view prefix);
   // Changes the topic's size to `size` if that fits. Otherwise counts its `subscriptions` as untracked.
-  bool resize(TopicRecord& entry, const TopicSize& size, std::size_t subscriptions, Source source = Source::kOther);
+  bool resize(topics::TopicRecord& entry, const topics::TopicSize& size, std::size_t subscriptions,
+              Source source = Source::kOther);
   // The limit on `used_bytes_`. Data that is new or optional has a lower one.
   std::size_t limit_bytes(bool is_new_or_optional) const;
-  void set_size(TopicRecord& entry, const TopicSize& size);
+  void set_size(topics::TopicRecord& entry, const topics::TopicSize& size);
   // Charges the topic for replacing a response of `old_bytes` by one of `new_bytes`, if that fits.
-  bool charge_response(TopicRecord& entry, std::size_t old_bytes, std::size_t new_bytes);
+  bool charge_response(topics::TopicRecord& entry, std::size_t old_bytes, std::size_t new_bytes);
   template <class Response>
-  bool charge_with_ledgers(TopicRecord& entry, std::size_t old_bytes, Response& response);
-  bool has_expired_inspection(const TopicRecord& entry) const;
-  void drop_old_ledgers(TopicRecord& entry);
-  bool should_evict(const TopicRecord& entry, OptionalTime metadata_read_ms) const;
+  bool charge_with_ledgers(topics::TopicRecord& entry, std::size_t old_bytes, Response& response);
+  bool has_expired_inspection(const topics::TopicRecord& entry) const;
+  void drop_old_ledgers(topics::TopicRecord& entry);
+  bool should_evict(const topics::TopicRecord& entry, OptionalTime metadata_read_ms) const;
 
   const Options& options_;
   Topology& topology_;
   TimeMs now_ = 0;
-  history::TopicTable& entries_;
+  topics::TopicTable& entries_;
   bool may_hold_unselected_topics_ = false;
   // Counts of the topics that did not fit in the cache, by namespace.
   std::map<std::string, RejectedTopicCounts> rejected_;

@@ -16,10 +16,10 @@ constexpr TimeMs kClockToleranceMs = 2000;
 
 // Returns when the topic was last loaded, on the broker's clock: the earliest time at which one of its cursors was
 // opened. Returns nullopt if a cursor ledger rollover has overwritten an opening time.
-OptionalTime last_load_ms(const TopicRecord& entry) {
+OptionalTime last_load_ms(const topics::TopicRecord& entry) {
   if (!entry.broker_stats.response) return std::nullopt;
   OptionalTime oldest;
-  const TopicResponses responses(entry);
+  const topics::TopicResponses responses(entry);
   for (const auto& cursor : responses.internal->cursors) {
     if (find_named(responses.broker_stats->subscriptions, cursor.name) == nullptr) continue;
     const OptionalTime opened_ms = pulsar::opened_ms(cursor);
@@ -31,7 +31,7 @@ OptionalTime last_load_ms(const TopicRecord& entry) {
 
 // Estimates the time of the last topic load when broker stats are unavailable. Returns nullopt unless the topic has
 // opened a ledger since its internal-info was read.
-OptionalTime last_load_ms_without_broker_stats(const TopicRecord& entry) {
+OptionalTime last_load_ms_without_broker_stats(const topics::TopicRecord& entry) {
   if (!entry.info.response) return std::nullopt;
   const auto info = entry.info.response.unpack();
   const auto internal = entry.internal.response.unpack();
@@ -47,7 +47,8 @@ bool has_durable_consumer(const pulsar::TopicStats& stats) {
 
 // Schedules the next internal-info request after a failure. If a loaded topic's cached internal-info is known to be
 // outdated, the request is repeated until it succeeds.
-void schedule_after_failed_info(TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals, bool is_outage) {
+void schedule_after_failed_info(topics::TopicRecord& entry, TimeMs now, const RefreshIntervals& intervals,
+                                bool is_outage) {
   const bool is_outdated = entry.info.response && entry.rare().info_schedule.forced && !entry.missing_since_ms;
   schedule_after_info(entry, now, intervals);
   auto& schedule = entry.mutable_rare().info_schedule;
@@ -57,14 +58,14 @@ void schedule_after_failed_info(TopicRecord& entry, TimeMs now, const RefreshInt
 }
 
 // Returns the result for a response that did not fit in memory. That is no error if the topic does not need it.
-Result<void> result_of_refusal(const TopicCache& cache, const TopicRecord& entry) {
+Result<void> result_of_refusal(const TopicCache& cache, const topics::TopicRecord& entry) {
   if (cache.is_inspection_optional(entry)) return {};
   return Error{Errc::kTooLarge, "the response exceeds memory.max_bytes"};
 }
 
 // Reserves memory for the subscriptions in a topic's stats. If they do not fit, keeps only the topic's size, which the
 // disk forecast needs, and returns false.
-bool reserve_or_keep_size(TopicCache& cache, TopicRecord& entry, const auto& stats) {
+bool reserve_or_keep_size(TopicCache& cache, topics::TopicRecord& entry, const auto& stats) {
   entry.has_too_large_stats = false;
   const bool fits = cache.reserve(entry, stats);
   if (!fits) {
@@ -103,12 +104,12 @@ void note_writes(ClusterState& state, const std::string& ns, const StorageSample
   latest_ms = later_of(latest_ms, before.measured_after_ms);
 }
 
-StorageSample storage_in_broker_stats(const TopicRecord& entry, Duration stats_period) {
+StorageSample storage_in_broker_stats(const topics::TopicRecord& entry, Duration stats_period) {
   if (!entry.broker_stats.response) return {};
   return {entry.broker_stats.at_ms - stats_period, entry.epoch, entry.storage_bytes, entry.messages_in};
 }
 
-StorageSample storage_in_topic_stats(const TopicRecord& entry) {
+StorageSample storage_in_topic_stats(const topics::TopicRecord& entry) {
   if (!entry.stats.response) return {};
   const pulsar::TopicStats stats = entry.stats.response.unpack();
   return {entry.stats.at_ms, entry.epoch, stats.storage_bytes, stats.messages_in};
@@ -118,12 +119,12 @@ StorageSample storage_in_topic_stats(const TopicRecord& entry) {
 
 void TopicIngester::update_refresh_intervals() {
   intervals_ = IntervalsByTopic(state_.options);
-  for (TopicRecord* entry : state_.topics.entries()) {
-    Schedule& schedule = entry->schedule;
+  for (topics::TopicRecord* entry : state_.topics.entries()) {
+    topics::Schedule& schedule = entry->schedule;
     const RefreshIntervals& intervals = intervals_.for_topic(*entry);
-    if (schedule.reason == InspectionReason::kNoConsumer)
+    if (schedule.reason == topics::InspectionReason::kNoConsumer)
       schedule.interval = std::min(schedule.interval, intervals.no_consumer);
-    if (schedule.reason == InspectionReason::kUnconsumedBacklog)
+    if (schedule.reason == topics::InspectionReason::kUnconsumedBacklog)
       schedule.interval = std::min(schedule.interval, intervals.max_for_idle_backlog);
     if (entry->is_large()) schedule.interval = std::min(schedule.interval, intervals.large);
   }
@@ -153,13 +154,13 @@ void TopicIngester::count_if_unsupported(const std::string& topic) {
 
 // Whether an unhealthy topic has gone unmonitored for so long that its stats must be requested again. It may have been
 // consumed and reloaded in that time, without a visible change in its counters.
-bool TopicIngester::needs_stats_after_gap(const TopicRecord& entry) const {
+bool TopicIngester::needs_stats_after_gap(const topics::TopicRecord& entry) const {
   const Duration max_gap = history::max_monitoring_gap(state_.options.interval);
   return entry.looks_unhealthy() && is_newer(state_.now, entry.broker_stats.at_ms + max_gap);
 }
 
 std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::string_view topic, std::string_view text) {
-  TopicRecord* entry = state_.topics.find(topic);
+  topics::TopicRecord* entry = state_.topics.find(topic);
   if (entry == nullptr) return 0;
   if (!entry->fingerprint.matches_start_of(text) || entry->owner != broker || entry->must_read_consumers) return 0;
   // Make the caller decode the unchanged JSON anyway in three cases: the topic did not fit in the cache, a newer
@@ -167,7 +168,7 @@ std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::stri
   const bool did_not_fit = entry->is_oversized() || entry->has_too_large_stats;
   if (did_not_fit || !is_newer(entry->broker_stats.at_ms, entry->info.at_ms) || needs_stats_after_gap(*entry)) return 0;
   // A backlog can become an anomaly while the JSON stays the same. TopicCache::reserve() must then charge its finding.
-  const bool may_be_stuck = entry->backlog_since_ms && entry->schedule.reason == InspectionReason::kAnomaly;
+  const bool may_be_stuck = entry->backlog_since_ms && entry->schedule.reason == topics::InspectionReason::kAnomaly;
   if (may_be_stuck && entry->size.possible_findings == 0) return 0;
   state_.brokers.count_topic(broker);
   state_.namespace_loads.on_topic_loaded(topic, broker);
@@ -211,7 +212,7 @@ void TopicIngester::schedule_largest_topics() {
   }
 }
 
-void TopicIngester::store_broker_stats_topic(TopicRecord& entry, const std::string& broker,
+void TopicIngester::store_broker_stats_topic(topics::TopicRecord& entry, const std::string& broker,
                                              pulsar::BrokerStatsTopic&& topic, std::string_view json) {
   const auto now = state_.now;
   if (!reserve_or_keep_size(state_.topics, entry, topic)) return entry.mark_loaded(broker, now);
@@ -252,7 +253,7 @@ Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar
   return is_info ? ingest_info(entry, exchange, route) : ingest_internal_stats(*entry, exchange);
 }
 
-Result<void> TopicIngester::ingest_stats(TopicRecord& entry, const model::Exchange& exchange) {
+Result<void> TopicIngester::ingest_stats(topics::TopicRecord& entry, const model::Exchange& exchange) {
   auto stats = pulsar::decode_topic_stats(exchange.body);
   if (!stats) ++entry.schedule.failures;
   // Update the schedule even in a replay, because the refresh interval determines how long a response counts as fresh.
@@ -280,7 +281,7 @@ Result<void> TopicIngester::ingest_stats(TopicRecord& entry, const model::Exchan
   return {};
 }
 
-Result<void> TopicIngester::ingest_internal_stats(TopicRecord& entry, const model::Exchange& exchange) {
+Result<void> TopicIngester::ingest_internal_stats(topics::TopicRecord& entry, const model::Exchange& exchange) {
   auto internal = pulsar::decode_internal_stats(exchange.body);
   const bool fits = internal && state_.topics.charge(entry, *internal);
   // A refusal counts as a failure, so that the request is repeated once healthy topics have made room.
@@ -305,7 +306,7 @@ Result<void> TopicIngester::ingest_internal_stats(TopicRecord& entry, const mode
   return {};
 }
 
-Result<void> TopicIngester::ingest_info(TopicRecord* entry, const model::Exchange& exchange,
+Result<void> TopicIngester::ingest_info(topics::TopicRecord* entry, const model::Exchange& exchange,
                                         const pulsar::Route& route) {
   auto info = pulsar::decode_internal_info(exchange.body);
   if (!info) {
@@ -321,7 +322,7 @@ Result<void> TopicIngester::ingest_info(TopicRecord* entry, const model::Exchang
   if (state_.access.is_per_topic()) is_unloaded = pulsar::infer_load_state(*info) != pulsar::LoadHint::kLoaded;
   if (!state_.topics.reserve(*entry, *info, is_unloaded)) return {};
   if (!state_.topics.charge(*entry, *info)) {
-    Schedule& schedule = entry->mutable_rare().info_schedule;
+    topics::Schedule& schedule = entry->mutable_rare().info_schedule;
     schedule.forced = true;
     schedule.interval = std::min(schedule.interval, intervals_.for_topic(*entry).anomaly);
     return result_of_refusal(state_.topics, *entry);
@@ -332,7 +333,7 @@ Result<void> TopicIngester::ingest_info(TopicRecord* entry, const model::Exchang
   return {};
 }
 
-void TopicIngester::update_load_hint(TopicRecord& entry, const pulsar::InternalInfo& info) {
+void TopicIngester::update_load_hint(topics::TopicRecord& entry, const pulsar::InternalInfo& info) {
   using pulsar::LoadHint;
   // Measure how long it takes to read every topic once. Leave out system topics, because __change_events is read more
   // often than the others.
@@ -352,7 +353,8 @@ void TopicIngester::update_load_hint(TopicRecord& entry, const pulsar::InternalI
   entry.internal = {};
 }
 
-void TopicIngester::ingest_failure(TopicRecord& entry, const model::Exchange& exchange, pulsar::Endpoint endpoint) {
+void TopicIngester::ingest_failure(topics::TopicRecord& entry, const model::Exchange& exchange,
+                                   pulsar::Endpoint endpoint) {
   using pulsar::Endpoint;
   // Without writable bookies, internal-info also returns HTTP 500 for a topic that exists.
   const bool may_be_deleted = endpoint == Endpoint::kInternalInfo &&

@@ -37,21 +37,21 @@ class TopicIngester {
  private:
   // A topic's stats from the broker that owned it before a move. resolve_owners() decides whether to use them.
   struct PreviousOwnerReport {
-    TopicRecord* entry;
+    topics::TopicRecord* entry;
     std::string broker;
     pulsar::BrokerStatsTopic topic;
     std::string json;
   };
 
-  void store_broker_stats_topic(TopicRecord& entry, const std::string& broker, pulsar::BrokerStatsTopic&& topic,
+  void store_broker_stats_topic(topics::TopicRecord& entry, const std::string& broker, pulsar::BrokerStatsTopic&& topic,
                                 std::string_view json);
   void count_if_unsupported(const std::string& topic);
-  bool needs_stats_after_gap(const TopicRecord& entry) const;
-  Result<void> ingest_stats(TopicRecord& entry, const model::Exchange& exchange);
-  Result<void> ingest_internal_stats(TopicRecord& entry, const model::Exchange& exchange);
-  Result<void> ingest_info(TopicRecord* entry, const model::Exchange& exchange, const pulsar::Route& route);
-  void update_load_hint(TopicRecord& entry, const pulsar::InternalInfo& info);
-  void ingest_failure(TopicRecord& entry, const model::Exchange& exchange, pulsar::Endpoint endpoint);
+  bool needs_stats_after_gap(const topics::TopicRecord& entry) const;
+  Result<void> ingest_stats(topics::TopicRecord& entry, const model::Exchange& exchange);
+  Result<void> ingest_internal_stats(topics::TopicRecord& entry, const model::Exchange& exchange);
+  Result<void> ingest_info(topics::TopicRecord* entry, const model::Exchange& exchange, const pulsar::Route& route);
+  void update_load_hint(topics::TopicRecord& entry, const pulsar::InternalInfo& info);
+  void ingest_failure(topics::TopicRecord& entry, const model::Exchange& exchange, pulsar::Endpoint endpoint);
 
   ClusterState& state_;
   IntervalsByTopic intervals_;

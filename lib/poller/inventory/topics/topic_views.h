@@ -3,26 +3,26 @@
 #include <memory>
 #include <vector>
 
-#include "history/record/topic_source.h"
-#include "poller/inventory/topics/assemble.h"
 #include "poller/inventory/topics/scalable_topics.h"
+#include "topics/assemble.h"
+#include "topics/topic_source.h"
 
 namespace tidemark::inventory {
 
 // The topics of a finished poll. It builds each view on request from the topic table, so it is valid only until the
 // next poll begins.
-class TopicViews final : public history::TopicSource {
+class TopicViews final : public topics::TopicSource {
  public:
   // `scalable` must outlive the views.
   explicit TopicViews(ScalableTopics& scalable) : scalable_(scalable) {}
 
   // Clears the list for a new poll.
-  void reset(AssembleContext context);
+  void reset(topics::AssembleContext context);
   // Appends a classic or scalable topic, and returns its index. Topics must be added in name order.
-  std::size_t add(TopicRecord& record);
+  std::size_t add(topics::TopicRecord& record);
 
   std::size_t size() const override { return records_.size(); }
-  TopicRecord& record(std::size_t index) override { return *records_[index]; }
+  topics::TopicRecord& record(std::size_t index) override { return *records_[index]; }
   void take_view(std::size_t index, model::TopicView& view) override;
   void peek_view(std::size_t index, model::TopicView& view) override;
 
@@ -32,10 +32,10 @@ class TopicViews final : public history::TopicSource {
 
  private:
   ScalableTopics& scalable_;
-  AssembleContext context_;
-  std::vector<TopicRecord*> records_;
+  topics::AssembleContext context_;
+  std::vector<topics::TopicRecord*> records_;
   std::size_t next_idle_topic_index_ = 0;
-  TopicResponses responses_;
+  topics::TopicResponses responses_;
 };
 
 }  // namespace tidemark::inventory

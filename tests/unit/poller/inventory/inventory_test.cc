@@ -199,7 +199,7 @@ TEST_CASE("an unloaded topic is read daily, and again after a load or a gap in m
 
 TEST_CASE("the default memory limit holds 600,000 topics, of which half are unloaded and 30% have a leak") {
   using inventory::MemoryBudget;
-  const auto bytes_of = [](inventory::TopicSize size) { return MemoryBudget::estimate_topic_bytes(kOrders, size); };
+  const auto bytes_of = [](topics::TopicSize size) { return MemoryBudget::estimate_topic_bytes(kOrders, size); };
   std::size_t total = 210'000 * bytes_of({.objects = 4}) + 210'000 * bytes_of({.objects = 1});
   total += 90'000 * bytes_of({.objects = 4, .possible_findings = 1, .packed_bytes = 6200});
   total += 90'000 * bytes_of({.objects = 2, .possible_findings = 1, .packed_bytes = 4600});

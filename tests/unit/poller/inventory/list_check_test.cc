@@ -7,8 +7,8 @@ namespace list_check_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
-using history::TopicRecord;
 using model::ListFault;
+using topics::TopicRecord;
 
 namespace {
 

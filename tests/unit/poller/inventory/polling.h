@@ -91,7 +91,7 @@ inline std::set<std::string> inspected_topics(inventory::Inventory& inventory) {
 
 // Puts the history of a topic into `table`, as loading a state file does. Inventory::restore_topics() turns it back
 // into `saved`, except for `has_size` and `has_delayed_messages`. The cursor names must be sorted.
-inline void add_saved_topic(history::TopicTable& table, const history::RestoredTopic& saved) {
+inline void add_saved_topic(topics::TopicTable& table, const topics::RestoredTopic& saved) {
   model::TopicView view;
   view.loaded = model::Loaded::kYes;
   view.broker_stats_at_ms = view.internal_stats_at_ms = saved.seen_ms;

@@ -10,7 +10,7 @@ namespace schedule_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
-using inventory::InspectionReason;
+using topics::InspectionReason;
 
 namespace {
 
@@ -53,7 +53,7 @@ void add_hole(pulsar::BrokerStatsTopic& topic, std::int64_t entries) {
 std::vector<int> inspected_minutes(const std::function<void(int, pulsar::BrokerStatsTopic&)>& edit,
                                    const inventory::Options& options = {}) {
   const inventory::IntervalsByTopic intervals(options);
-  history::TopicRecord entry;
+  topics::TopicRecord entry;
   std::vector<int> minutes;
   for (int minute = 0; minute < 60; ++minute) {
     const TimeMs now = kStart + minute * kMinute;
@@ -140,25 +140,25 @@ TEST_CASE("a replicator whose backlog comes and goes is inspected once in ten mi
 }
 
 TEST_CASE("broker stats determine the inspection reason") {
-  CHECK(history::inspection_reason(topic_with({.backlog = 0, .consumers = 1})) == InspectionReason::kNone);
-  CHECK(history::inspection_reason(topic_with({.backlog = 50, .consumers = 1})) == InspectionReason::kNone);
-  CHECK(history::inspection_reason(topic_with({.backlog = 0, .consumers = 0})) == InspectionReason::kNoConsumer);
-  CHECK(history::inspection_reason(topic_with({.backlog = 5, .consumers = 0})) == InspectionReason::kUnconsumedBacklog);
+  CHECK(topics::inspection_reason(topic_with({.backlog = 0, .consumers = 1})) == InspectionReason::kNone);
+  CHECK(topics::inspection_reason(topic_with({.backlog = 50, .consumers = 1})) == InspectionReason::kNone);
+  CHECK(topics::inspection_reason(topic_with({.backlog = 0, .consumers = 0})) == InspectionReason::kNoConsumer);
+  CHECK(topics::inspection_reason(topic_with({.backlog = 5, .consumers = 0})) == InspectionReason::kUnconsumedBacklog);
   auto odd = topic_with({.backlog = -1, .consumers = 1});
-  CHECK(history::inspection_reason(odd) == InspectionReason::kAnomaly);
+  CHECK(topics::inspection_reason(odd) == InspectionReason::kAnomaly);
   odd = topic_with({.backlog = 0, .consumers = 0});
   odd.subscriptions[0].acked_ranges = 3;
-  CHECK(history::inspection_reason(odd) == InspectionReason::kAnomaly);
+  CHECK(topics::inspection_reason(odd) == InspectionReason::kAnomaly);
   odd = topic_with({.backlog = 0, .consumers = 1});
   odd.replicators.push_back({.cluster = "far", .connected = true, .backlog_entries = 7});
-  CHECK(history::inspection_reason(odd) == InspectionReason::kAnomaly);
+  CHECK(topics::inspection_reason(odd) == InspectionReason::kAnomaly);
 }
 
 TEST_CASE("a topic with both a possibly stuck cursor and an unconsumed backlog is inspected as an anomaly") {
   auto topic = topic_with({.backlog = 5, .consumers = 1});
   topic.subscriptions.push_back(
       {.name = "left", .type = pulsar::SubscriptionType::kNone, .consumers = 0, .backlog_entries = 5});
-  CHECK(history::inspection_reason(topic) == InspectionReason::kUnconsumedBacklog);
+  CHECK(topics::inspection_reason(topic) == InspectionReason::kUnconsumedBacklog);
   SECTION("no messages are dispatched") { topic.subscriptions[0].load.rate_out = 0; }
   SECTION("the subscription is blocked on unacknowledged messages") {
     topic.subscriptions[0].load.blocked_on_unacked = true;
@@ -166,11 +166,11 @@ TEST_CASE("a topic with both a possibly stuck cursor and an unconsumed backlog i
   SECTION("a replicator has a backlog") {
     topic.replicators.push_back({.cluster = "far", .connected = true, .backlog_entries = 7});
   }
-  CHECK(history::inspection_reason(topic) == InspectionReason::kAnomaly);
+  CHECK(topics::inspection_reason(topic) == InspectionReason::kAnomaly);
 }
 
 TEST_CASE("a topic whose dispatch stops every other minute is inspected at most once in ten minutes") {
-  history::TopicRecord entry;
+  topics::TopicRecord entry;
   auto topic = topic_with({.backlog = 5, .consumers = 1});
   topic.subscriptions.push_back(
       {.name = "left", .type = pulsar::SubscriptionType::kNone, .consumers = 0, .backlog_entries = 5});
@@ -196,12 +196,12 @@ TEST_CASE("acknowledgement holes in an unconsumed backlog are not an anomaly") {
                                  .consumers = 0,
                                  .backlog_entries = 5,
                                  .acked_ranges = 3});
-  CHECK(history::inspection_reason(topic) == InspectionReason::kUnconsumedBacklog);
+  CHECK(topics::inspection_reason(topic) == InspectionReason::kUnconsumedBacklog);
 }
 
 // ingest_broker_stats() returns true if the topic needs an immediate inspection.
 TEST_CASE("shrinking storage triggers inspections for a day after a cleanup") {
-  history::TopicRecord entry;
+  topics::TopicRecord entry;
   entry.ingest_internal_stats({}, kStart);
   auto topic = topic_with({.backlog = 0, .consumers = 1});
   topic.subscriptions.push_back(
@@ -230,7 +230,7 @@ TEST_CASE("shrinking storage triggers inspections for a day after a cleanup") {
 }
 
 TEST_CASE("a forced inspection stays due even if the topic then looks healthy") {
-  history::TopicRecord entry;
+  topics::TopicRecord entry;
   entry.ingest_broker_stats(topic_with({.backlog = 0, .consumers = 1}), "broker", kStart);
   inventory::schedule_after_broker_stats(entry, /*force=*/true, kStart, kIntervals);
   CHECK(entry.schedule.due_ms == kStart);
@@ -244,7 +244,7 @@ TEST_CASE("a forced inspection stays due even if the topic then looks healthy") 
 
 // Deleting a subscription loads the topic, so a load can be the only sign of a cleanup.
 TEST_CASE("a previously unloaded topic is inspected when it loads and while its storage shrinks") {
-  history::TopicRecord entry;
+  topics::TopicRecord entry;
   entry.ingest_info({}, kStart);
   pulsar::BrokerStatsTopic topic;
   topic.storage_bytes = 1000;
@@ -256,7 +256,7 @@ TEST_CASE("a previously unloaded topic is inspected when it loads and while its 
 }
 
 TEST_CASE("the age of a backlog is reused until its cursor moves") {
-  history::TopicRecord entry;
+  topics::TopicRecord entry;
   const auto inspect = [&](int minute, std::int64_t entry_id, OptionalTime published_ms) {
     pulsar::InternalStats internal;
     internal.cursors.emplace_back().name = "sub";
@@ -277,7 +277,7 @@ TEST_CASE("the age of a backlog is reused until its cursor moves") {
 }
 
 TEST_CASE("the metadata is read once more after a cursor was opened") {
-  history::TopicRecord entry;
+  topics::TopicRecord entry;
   pulsar::InternalInfo info;
   info.cursors.emplace_back().name = "sub";
   const auto wants_info_after_poll = [&](int seconds, TimeMs opened_ms) {
@@ -301,7 +301,7 @@ TEST_CASE("the metadata is read once more after a cursor was opened") {
 }
 
 TEST_CASE("a backlog that does not shrink despite consumers triggers an inspection") {
-  history::TopicRecord entry;
+  topics::TopicRecord entry;
   const auto poll = [&](std::int64_t backlog, TimeMs now) {
     entry.ingest_broker_stats(topic_with({.backlog = backlog, .consumers = 1}), "broker-0:8080", now);
     inventory::schedule_after_broker_stats(entry, /*force=*/false, now, kIntervals);
@@ -326,7 +326,7 @@ TEST_CASE("a backlog of more than ten minutes of dispatch is inspected in the fi
   topic.messages_in = 100'000;
   topic.bytes_in = 1'000'000;
   const auto reason_of = [](const pulsar::BrokerStatsTopic& stats) {
-    history::TopicRecord entry;
+    topics::TopicRecord entry;
     entry.ingest_broker_stats(stats, "broker-0:8080", kStart);
     inventory::schedule_after_broker_stats(entry, /*force=*/false, kStart, kIntervals);
     return entry.schedule.reason;
@@ -344,7 +344,7 @@ TEST_CASE("a backlog of more than ten minutes of dispatch is inspected in the fi
 }
 
 TEST_CASE("a topic with delayed messages is due for inspection whenever it has a backlog") {
-  history::TopicRecord entry;
+  topics::TopicRecord entry;
   const bool restarted = GENERATE(false, true);
   if (restarted) {
     entry.has_delayed_messages = true;
@@ -366,7 +366,7 @@ TEST_CASE("a topic with delayed messages is due for inspection whenever it has a
 }
 
 TEST_CASE("an unchanged backlog is inspected after 1, 2, 4, 6 and 6 hours") {
-  history::TopicRecord entry;
+  topics::TopicRecord entry;
   entry.ingest_broker_stats(topic_with({.backlog = 5, .consumers = 0}), "broker-0:8080", kStart);
   inventory::schedule_after_broker_stats(entry, /*force=*/false, kStart, kIntervals);
   CHECK(entry.schedule.due_ms == kStart);
@@ -389,7 +389,7 @@ TEST_CASE("an unchanged backlog is inspected after 1, 2, 4, 6 and 6 hours") {
 
 TEST_CASE("a topic with a warning about a subscription is inspected within each topology interval") {
   const inventory::IntervalsByTopic intervals(inventory::Options{});
-  history::TopicRecord entry;
+  topics::TopicRecord entry;
   entry.has_subscription_warning = GENERATE(false, true);
   std::vector<int> minutes;
   for (int minute = 0; minute < 30; ++minute) {
@@ -419,7 +419,7 @@ TEST_CASE("refresh intervals shrink with the thresholds but never exceed their d
 }
 
 TEST_CASE("a subscription without consumers or backlog is inspected daily") {
-  history::TopicRecord entry;
+  topics::TopicRecord entry;
   entry.ingest_broker_stats(topic_with({.backlog = 0, .consumers = 0}), "broker-0:8080", kStart);
   inventory::schedule_after_broker_stats(entry, /*force=*/false, kStart, kIntervals);
   CHECK(entry.schedule.due_ms == kStart);
@@ -428,7 +428,7 @@ TEST_CASE("a subscription without consumers or backlog is inspected daily") {
 }
 
 TEST_CASE("a topic is inspected at once only if its condition gets worse") {
-  history::TopicRecord entry;
+  topics::TopicRecord entry;
   const auto due_after = [&](std::int64_t backlog, int consumers, TimeMs now) {
     entry.ingest_broker_stats(topic_with({.backlog = backlog, .consumers = consumers}), "broker-0:8080", now);
     inventory::schedule_after_broker_stats(entry, /*force=*/false, now, kIntervals);
@@ -447,7 +447,7 @@ TEST_CASE("a topic is inspected at once only if its condition gets worse") {
 TEST_CASE("a new consumer or an unexplained backlog change in the broker stats triggers an immediate inspection") {
   const auto triggers_inspection = [](const pulsar::BrokerStatsTopic& before, pulsar::BrokerStatsTopic now,
                                       bool read_before = true) {
-    history::TopicRecord entry;
+    topics::TopicRecord entry;
     auto first = before;
     first.messages_in = 100;
     now.messages_in += 100;

@@ -107,14 +107,14 @@ TEST_CASE("a lowered threshold shortens the wait for the next inspection, and an
 }
 
 // Returns the smallest memory budget that takes on `topics` topics of the given size.
-static inventory::MemoryBudget budget_for(std::size_t topics, const inventory::TopicSize& size) {
+static inventory::MemoryBudget budget_for(std::size_t topics, const topics::TopicSize& size) {
   const std::size_t needed = topics * inventory::MemoryBudget::estimate_topic_bytes(kOrders, size);
   std::size_t bytes = 0;
   while (inventory::MemoryBudget(bytes, /*clusters=*/1).max_bytes_for_new_topics() < needed) bytes += 64;
   return {bytes, /*clusters=*/1};
 }
 
-constexpr inventory::TopicSize kTopicWithLeak{.objects = 2, .possible_findings = 1};
+constexpr topics::TopicSize kTopicWithLeak{.objects = 2, .possible_findings = 1};
 
 TEST_CASE("a full cache keeps its topics and counts the rejected ones") {
   auto small = options();
@@ -423,7 +423,7 @@ const std::string kScalable = "topic://acme/shop/events";
 struct CacheWithScalableTopic {
   inventory::Options configured = options();
   inventory::Topology topology{configured};
-  history::TopicTable table;
+  topics::TopicTable table;
   inventory::TopicCache cache{configured, topology, table};
   const std::vector<std::string_view> scalable_names{std::string_view(kScalable)};
 
@@ -438,7 +438,7 @@ struct CacheWithScalableTopic {
 
 TEST_CASE("a scalable topic has a record that find() and evict() ignore") {
   CacheWithScalableTopic fixture;
-  const history::TopicRecord* record = fixture.table.find(kScalable);
+  const topics::TopicRecord* record = fixture.table.find(kScalable);
   REQUIRE(record != nullptr);
   CHECK(fixture.cache.find(kScalable) == nullptr);
   CHECK(fixture.cache.find_or_add_topic(kScalable) == nullptr);
@@ -461,7 +461,7 @@ TEST_CASE("a scalable topic keeps its history when it disappears and returns") {
   history::Topic topic;
   topic.topic_level.seen_ms = kStart;
   topic.cursors.emplace_back("sub", history::CursorHistory{});
-  const history::PackedHistory packed = history::pack(topic);
+  const topics::PackedHistory packed = history::pack(topic);
   fixture.table.find(kScalable)->history = packed;
 
   CHECK(fixture.cache.set_scalable_topics({}).empty());

@@ -1,10 +1,10 @@
-#include "history/record/topic_table.h"
+#include "topics/topic_table.h"
 
 #include <algorithm>
 #include <array>
 #include <boost/unordered/unordered_flat_set.hpp>
 
-namespace tidemark::history {
+namespace tidemark::topics {
 
 struct TopicTable::Index {
   // Storing the hash lets the table grow without reading every name, which would stall the I/O thread.
@@ -92,4 +92,4 @@ void TopicTable::for_each_history(const std::function<void(std::string_view topi
   for (; other != unmonitored_.end(); ++other) visit(other->first, other->second);
 }
 
-}  // namespace tidemark::history
+}  // namespace tidemark::topics

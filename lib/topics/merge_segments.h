@@ -7,7 +7,7 @@
 #include "model/snapshot.h"
 #include "pulsar/segment_layout.h"
 
-namespace tidemark::inventory {
+namespace tidemark::topics {
 
 // What is known about one segment of a scalable topic. Times are on the local clock.
 struct SegmentView {
@@ -22,4 +22,4 @@ struct SegmentView {
 // recent as the least recently read segment. Thread-safe.
 model::TopicView merge_segments(const std::string& name, std::span<const SegmentView> segments);
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::topics

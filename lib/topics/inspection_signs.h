@@ -6,7 +6,7 @@
 #include "base/time.h"
 #include "pulsar/broker_stats.h"
 
-namespace tidemark::history {
+namespace tidemark::topics {
 
 // Why a topic's stats and internalStats should be requested, in increasing order of urgency.
 enum class InspectionReason : std::uint8_t {
@@ -41,4 +41,4 @@ double unacknowledged_span_seconds(const pulsar::BrokerStatsTopic& topic);
 // Estimates how many messages follow the topic's slowest cursor. Returns 0 if the message size is unknown.
 double messages_after_slowest_cursor(const pulsar::BrokerStatsTopic& topic);
 
-}  // namespace tidemark::history
+}  // namespace tidemark::topics

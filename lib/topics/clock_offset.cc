@@ -1,11 +1,11 @@
-#include "poller/inventory/clock_offset.h"
+#include "topics/clock_offset.h"
 
 #include <algorithm>
 #include <cstdlib>
 #include <optional>
 #include <vector>
 
-namespace tidemark::inventory {
+namespace tidemark::topics {
 namespace {
 
 constexpr std::int64_t kHalfSecondMs = 500;  // the Date header is truncated to whole seconds
@@ -59,4 +59,4 @@ void to_local_time(model::TopicView& view, Duration offset) {
   }
 }
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::topics

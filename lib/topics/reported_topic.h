@@ -14,8 +14,6 @@
 #include <vector>
 
 #include "base/time.h"
-#include "history/record/inspection_signs.h"
-#include "history/record/topic_size.h"
 #include "model/compact/optional_int64.h"
 #include "model/compact/packed.h"
 #include "model/snapshot.h"
@@ -24,8 +22,10 @@
 #include "pulsar/internal_info.h"
 #include "pulsar/internal_stats.h"
 #include "pulsar/topic_stats.h"
+#include "topics/inspection_signs.h"
+#include "topics/topic_size.h"
 
-namespace tidemark::history {
+namespace tidemark::topics {
 
 // An 8-byte handle to a string that many topics repeat, such as a namespace or broker name. Equal strings are stored
 // once per process. Reading takes no lock.
@@ -330,4 +330,4 @@ void omit_old_ledgers(Response& response) {
 // Determines a topic's ledgers from its newest cached responses, including the size of the last ledger if known.
 model::Ledgers known_ledgers(const ReportedTopic& entry, const TopicResponses& responses, model::Loaded loaded);
 
-}  // namespace tidemark::history
+}  // namespace tidemark::topics

@@ -1,4 +1,4 @@
-#include "poller/inventory/topics/merge_segments.h"
+#include "topics/merge_segments.h"
 
 #include <algorithm>
 #include <limits>
@@ -8,7 +8,7 @@
 #include "base/rounded.h"
 #include "pulsar/retention/pins.h"
 
-namespace tidemark::inventory {
+namespace tidemark::topics {
 namespace {
 
 using model::CursorKind;
@@ -144,4 +144,4 @@ TopicView merge_segments(const std::string& name, std::span<const SegmentView> s
   return topic;
 }
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::topics

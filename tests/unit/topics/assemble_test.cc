@@ -1,4 +1,4 @@
-#include "poller/inventory/topics/assemble.h"
+#include "topics/assemble.h"
 
 #include "support/catch.h"
 #include "unit/poller/inventory/responses.h"
@@ -7,8 +7,8 @@ namespace assemble_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
-using history::TopicRecord;
 using model::Loaded;
+using topics::TopicRecord;
 
 namespace {
 
@@ -32,7 +32,7 @@ pulsar::BrokerStatsTopic summary_of(std::vector<SubscriptionSpec> subs) {
   return topic;
 }
 
-inventory::AssembleContext at(TimeMs now) {
+topics::AssembleContext at(TimeMs now) {
   return {.now = now,
           .stats_period = Duration{kMinute},
           .clocks = nullptr,
@@ -52,7 +52,7 @@ void ingest_all(TopicRecord& entry, TimeMs now) {
 }  // namespace
 
 TEST_CASE("a record reports its largest change once") {
-  using history::Change;
+  using topics::Change;
   TopicRecord entry = orders();
   TimeMs now = kStart;
   const auto report = [&](int consumers, std::int64_t messages_in) {
@@ -84,7 +84,7 @@ TEST_CASE("an offload counts as failed until a later one succeeds, also in polls
     TopicRecord entry = orders();
     entry.ingest_stats(stats, kStart);
     entry.ingest_broker_stats(summary_of({}), "broker-0:8080", kStart + kMinute);
-    return inventory::assemble(entry, at(kStart + kMinute))->last_offload_failed;
+    return topics::assemble(entry, at(kStart + kMinute))->last_offload_failed;
   };
   const TimeMs earlier = kStart - 2 * kMinute;
   const TimeMs later = kStart - kMinute;
@@ -104,9 +104,9 @@ TEST_CASE("once the broker stops counting delayed messages, all that no consumer
     subscription.delayed_entries = counted;
     TopicRecord entry = orders();
     entry.ingest_stats(stats, kStart);
-    inventory::AssembleContext context = at(kStart);
+    topics::AssembleContext context = at(kStart);
     context.fixed_delay_lookahead = lookahead;
-    return inventory::assemble(entry, context)->cursors.at(0).delayed_entries;
+    return topics::assemble(entry, context)->cursors.at(0).delayed_entries;
   };
   CHECK(delayed_of(/*counted=*/49'999, /*lookahead=*/{}) == 49'999);
   CHECK(delayed_of(/*counted=*/50'000, /*lookahead=*/{}) == 899'990);
@@ -118,7 +118,7 @@ TEST_CASE("once the broker stops counting delayed messages, all that no consumer
 TEST_CASE("per-topic responses take precedence over broker stats from the same poll") {
   auto entry = orders();
   ingest_all(entry, kStart);
-  const auto view = inventory::assemble(entry, at(kStart));
+  const auto view = topics::assemble(entry, at(kStart));
   CHECK(view->loaded == Loaded::kYes);
   REQUIRE(view->cursors.size() == 1);
   const auto& cursor = view->cursors[0];
@@ -139,14 +139,14 @@ TEST_CASE("connected_since_ms is the earliest connection time in the newest resp
   stats.subscriptions.at(0).consumers.at(1).connected_ms = kStart - kHour;
   stats.subscriptions.at(0).consumers.at(2).connected_ms = kStart - 2 * kHour;
   entry.ingest_stats(std::move(stats), kStart);
-  CHECK(inventory::assemble(entry, at(kStart))->cursors.at(0).connected_since_ms == kStart - 2 * kHour);
+  CHECK(topics::assemble(entry, at(kStart))->cursors.at(0).connected_since_ms == kStart - 2 * kHour);
   auto broker_stats = summary_of({{.name = "sub", .backlog = 80, .consumers = 1}});
   broker_stats.subscriptions.at(0).connected_ms = kStart + 1000;
   entry.ingest_broker_stats(std::move(broker_stats), "broker-0:8080", kStart + kMinute);
-  CHECK(inventory::assemble(entry, at(kStart + kMinute))->cursors.at(0).connected_since_ms == kStart + 1000);
+  CHECK(topics::assemble(entry, at(kStart + kMinute))->cursors.at(0).connected_since_ms == kStart + 1000);
   entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 80, .consumers = 0}}), "broker-0:8080",
                             kStart + 2 * kMinute);
-  CHECK_FALSE(inventory::assemble(entry, at(kStart + 2 * kMinute))->cursors.at(0).connected_since_ms);
+  CHECK_FALSE(topics::assemble(entry, at(kStart + 2 * kMinute))->cursors.at(0).connected_since_ms);
 }
 
 TEST_CASE("newer broker stats update the consumers but not the position") {
@@ -154,7 +154,7 @@ TEST_CASE("newer broker stats update the consumers but not the position") {
   ingest_all(entry, kStart);
   entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 140, .consumers = 2}}), "broker-0:8080",
                             kStart + kMinute);
-  const auto view = inventory::assemble(entry, at(kStart + kMinute));
+  const auto view = topics::assemble(entry, at(kStart + kMinute));
   CHECK(view->cursors.at(0).consumers == 2);
   CHECK(view->cursors.at(0).consumers_at_ms == kStart + kMinute);
   CHECK(view->cursors.at(0).position_at_ms == kStart);
@@ -165,16 +165,16 @@ TEST_CASE("a subscription is removed when a newer response omits it") {
   ingest_all(entry, kStart);
   SECTION("broker stats within one stats period do not remove the subscription") {
     entry.ingest_broker_stats(summary_of({}), "broker-0:8080", kStart + kMinute / 2);
-    CHECK(inventory::assemble(entry, at(kStart + kMinute / 2))->cursors.size() == 1);
+    CHECK(topics::assemble(entry, at(kStart + kMinute / 2))->cursors.size() == 1);
   }
   SECTION("broker stats two periods later remove the subscription") {
     entry.ingest_broker_stats(summary_of({}), "broker-0:8080", kStart + 2 * kMinute);
-    CHECK(inventory::assemble(entry, at(kStart + 2 * kMinute))->cursors.empty());
+    CHECK(topics::assemble(entry, at(kStart + 2 * kMinute))->cursors.empty());
   }
   SECTION("topic stats remove the subscription at once") {
     entry.ingest_stats(pulsar::decode_topic_stats(stats_of({.name = "other", .backlog = 0, .consumers = 0})).value(),
                        kStart + 1000);
-    const auto view = inventory::assemble(entry, at(kStart + 1000));
+    const auto view = topics::assemble(entry, at(kStart + 1000));
     REQUIRE(view->cursors.size() == 1);
     CHECK(view->cursors[0].name == "other");
   }
@@ -185,7 +185,7 @@ TEST_CASE("a removed subscription is not brought back by older metadata") {
   entry.ingest_info(pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/9, "removed")).value(), kStart);
   const auto names = [&](TimeMs now) {
     std::vector<std::string> found;
-    const auto view = inventory::assemble(entry, at(now));
+    const auto view = topics::assemble(entry, at(now));
     for (const auto& cursor : view->cursors) found.push_back(cursor.name);
     return found;
   };
@@ -211,17 +211,17 @@ TEST_CASE("the durable flag identifies a reader regardless of its name") {
   auto entry = orders();
   entry.ingest_broker_stats(summary_of({{.name = "reader-0123456789", .backlog = 5, .consumers = 1}}), "broker-0:8080",
                             kStart);
-  CHECK(inventory::assemble(entry, at(kStart))->cursors.at(0).kind == model::CursorKind::kReader);
+  CHECK(topics::assemble(entry, at(kStart))->cursors.at(0).kind == model::CursorKind::kReader);
   entry.ingest_stats(pulsar::decode_topic_stats(
                          stats_of({.name = "reader-0123456789", .backlog = 5, .consumers = 1}, /*durable=*/true))
                          .value(),
                      kStart);
-  CHECK(inventory::assemble(entry, at(kStart))->cursors.at(0).kind == model::CursorKind::kSubscription);
+  CHECK(topics::assemble(entry, at(kStart))->cursors.at(0).kind == model::CursorKind::kSubscription);
   entry.ingest_stats(pulsar::decode_topic_stats(
                          stats_of({.name = "reader-0123456789", .backlog = 5, .consumers = 1}, /*durable=*/false))
                          .value(),
                      kStart + 1);
-  CHECK(inventory::assemble(entry, at(kStart + 1))->cursors.at(0).kind == model::CursorKind::kReader);
+  CHECK(topics::assemble(entry, at(kStart + 1))->cursors.at(0).kind == model::CursorKind::kReader);
 }
 
 TEST_CASE("a shrinking backlog marks only that subscription's position as outdated") {
@@ -236,7 +236,7 @@ TEST_CASE("a shrinking backlog marks only that subscription's position as outdat
   entry.ingest_broker_stats(
       summary_of({{.name = "a", .backlog = 60, .consumers = 0}, {.name = "b", .backlog = 80, .consumers = 0}}),
       "broker-0:8080", kStart + kMinute);
-  const auto view = inventory::assemble(entry, at(kStart + kMinute));
+  const auto view = topics::assemble(entry, at(kStart + kMinute));
   CHECK(view->cursors.at(0).position_outdated);
   CHECK_FALSE(view->cursors.at(1).position_outdated);
 }
@@ -247,7 +247,7 @@ TEST_CASE("a subscription created after internal-info was read is not mistaken f
   entry.ingest_broker_stats(
       summary_of({{.name = "new", .backlog = 5, .consumers = 1}, {.name = "sub", .backlog = 80, .consumers = 0}}),
       "broker-0:8080", kStart + kMinute);
-  const auto view = inventory::assemble(entry, at(kStart + kMinute));
+  const auto view = topics::assemble(entry, at(kStart + kMinute));
   REQUIRE(view->cursors.size() == 2);
   CHECK(view->cursors[0].name == "new");
   CHECK(view->cursors[0].kind == model::CursorKind::kSubscription);
@@ -257,20 +257,20 @@ TEST_CASE("a durable subscription can have a name that starts with reader-") {
   auto entry = orders();
   entry.ingest_broker_stats(summary_of({{.name = "reader-billing", .backlog = 5, .consumers = 0}}), "broker-0:8080",
                             kStart);
-  CHECK(inventory::assemble(entry, at(kStart))->cursors.at(0).kind == model::CursorKind::kSubscription);
+  CHECK(topics::assemble(entry, at(kStart))->cursors.at(0).kind == model::CursorKind::kSubscription);
 }
 
 // In internal-info, a cursor ledger of -1 shows that the topic was closed cleanly.
 TEST_CASE("a topic missing from the broker stats is unloaded after one stats period, or at once if closed cleanly") {
   auto entry = orders();
   ingest_all(entry, kStart);
-  CHECK(inventory::assemble(entry, at(kStart + kMinute))->loaded == Loaded::kUnknown);
+  CHECK(topics::assemble(entry, at(kStart + kMinute))->loaded == Loaded::kUnknown);
   entry.missing_since_ms = kStart + kMinute;
-  CHECK(inventory::assemble(entry, at(kStart + kMinute))->loaded == Loaded::kUnknown);
-  CHECK(inventory::assemble(entry, at(kStart + 3 * kMinute))->loaded == Loaded::kNo);
+  CHECK(topics::assemble(entry, at(kStart + kMinute))->loaded == Loaded::kUnknown);
+  CHECK(topics::assemble(entry, at(kStart + 3 * kMinute))->loaded == Loaded::kNo);
 
   entry.ingest_info(pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/-1)).value(), kStart + kMinute);
-  const auto view = inventory::assemble(entry, at(kStart + kMinute));
+  const auto view = topics::assemble(entry, at(kStart + kMinute));
   CHECK(view->loaded == Loaded::kNo);
   CHECK(view->cursors.at(0).position_at_ms == kStart + kMinute);
   // The last ledger's size comes from the earlier internalStats, because internal-info lacks it.
@@ -285,12 +285,12 @@ TEST_CASE("a topic that was just loaded does not become unloaded while the broke
   entry.missing_since_ms = entry.mutable_rare().missing_ms = kStart;
   auto later = at(kStart + 5 * kMinute);
   later.broker_stats_complete = false;
-  CHECK(inventory::assemble(entry, later)->loaded == Loaded::kUnknown);
+  CHECK(topics::assemble(entry, later)->loaded == Loaded::kUnknown);
 }
 
 TEST_CASE("a topic that was just loaded does not become unloaded if the broker's clock is behind") {
   const auto broker_now = kStart - 10 * kMinute;
-  inventory::ClockOffset clocks;
+  topics::ClockOffset clocks;
   clocks.add_sample("broker-0:8080", broker_now, kStart, kStart);
   auto entry = orders();
   auto info = pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/-1)).value();
@@ -299,7 +299,7 @@ TEST_CASE("a topic that was just loaded does not become unloaded if the broker's
   entry.missing_since_ms = entry.mutable_rare().missing_ms = kStart;
   auto context = at(kStart);
   context.clocks = &clocks;
-  CHECK(inventory::assemble(entry, context)->loaded == Loaded::kUnknown);
+  CHECK(topics::assemble(entry, context)->loaded == Loaded::kUnknown);
 }
 
 TEST_CASE("an unloaded topic has no consumers, even if its last stats listed one") {
@@ -307,7 +307,7 @@ TEST_CASE("an unloaded topic has no consumers, even if its last stats listed one
   entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 80, .consumers = 1}}), "broker-0:8080", kStart);
   entry.missing_since_ms = entry.mutable_rare().missing_ms = kStart + kMinute;
   entry.ingest_info(pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/-1)).value(), kStart + kMinute);
-  const auto view = inventory::assemble(entry, at(kStart + kMinute));
+  const auto view = topics::assemble(entry, at(kStart + kMinute));
   REQUIRE(view->loaded == Loaded::kNo);
   CHECK(view->cursors.at(0).consumers == 0);
   CHECK(view->cursors.at(0).consumers_at_ms == kStart + kMinute);
@@ -324,7 +324,7 @@ TEST_CASE("an unloaded topic uses internalStats if internal-info is older") {
   internal.ledgers.push_back({.id = 9, .entries = 0, .bytes = 0});
   entry.ingest_internal_stats(internal, kStart);
   entry.missing_since_ms = kStart + kMinute;
-  const auto view = inventory::assemble(entry, at(kStart + 3 * kMinute));
+  const auto view = topics::assemble(entry, at(kStart + 3 * kMinute));
   REQUIRE(view->loaded == Loaded::kNo);
   CHECK(view->ledgers.list().size() == 3);
   CHECK(view->ledgers.find(9)->bytes == 70);
@@ -338,19 +338,19 @@ TEST_CASE("a stored position moves a cursor back only if it was read after the u
   entry.ingest_info(info, kStart);
   entry.missing_since_ms = kStart + kMinute;
   const auto now = kStart + 3 * kMinute;
-  const auto view = inventory::assemble(entry, at(now));
+  const auto view = topics::assemble(entry, at(now));
   REQUIRE(view->loaded == Loaded::kNo);
   CHECK(view->cursors.at(0).mark_delete == model::Position{8, -1});
 
   entry.ingest_info(info, now);
-  CHECK(inventory::assemble(entry, at(now))->cursors.at(0).mark_delete == model::Position{7, 19});
+  CHECK(topics::assemble(entry, at(now))->cursors.at(0).mark_delete == model::Position{7, 19});
 }
 
 TEST_CASE("the stored position of a topic that is loaded, or was closed uncleanly, is only a lower bound") {
   auto entry = orders();
   entry.ingest_info(pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/9)).value(), kStart);
   entry.missing_since_ms = kStart - 2 * kMinute;
-  const auto view = inventory::assemble(entry, at(kStart));
+  const auto view = topics::assemble(entry, at(kStart));
   CHECK(view->loaded == Loaded::kNo);
   CHECK(view->cursors.at(0).position_is_lower_bound);
 }
@@ -363,7 +363,7 @@ TEST_CASE("consumer details are kept while broker stats show the same consumers"
   auto broker_stats = summary_of({{.name = "sub", .backlog = 140, .consumers = 2}});
   const auto listed = [&] {
     entry.ingest_broker_stats(broker_stats, "broker-0:8080", kStart + kMinute);
-    const auto view = inventory::assemble(entry, at(kStart + kMinute));
+    const auto view = topics::assemble(entry, at(kStart + kMinute));
     CHECK(view->cursors.at(0).consumers_at_ms == kStart + kMinute);
     return view->cursors.at(0).consumer_list.size();
   };
@@ -394,10 +394,10 @@ TEST_CASE("a cursor ledger rollover is not a topic load") {
   internal.last_ledger_created_ms = kStart - kHour;
   entry.ingest_internal_stats(internal, kStart + kMinute);
   CHECK(entry.epoch == 0);
-  inventory::AssembleContext context;
+  topics::AssembleContext context;
   context.now = kStart + kMinute;
   // Entries added since the load reach back into ledger 7, so the load was before that ledger was closed.
-  CHECK(inventory::assemble(entry, context)->epoch_started_ms == parse_iso8601("2025-01-01T00:00:00Z"));
+  CHECK(topics::assemble(entry, context)->epoch_started_ms == parse_iso8601("2025-01-01T00:00:00Z"));
 }
 
 // `epoch` counts the detected topic loads. A load resets the broker's counters, so a lower counter reveals it.
@@ -426,7 +426,7 @@ TEST_CASE("topic loads are detected across a Tidemark restart") {
   const auto restored_entry = [](TimeMs seen_ms, std::int64_t messages_in) {
     auto entry = orders();
     entry.epoch = 4;
-    entry.restored = inventory::RestoredTopic{.name = {}, .seen_ms = seen_ms, .messages_in = messages_in};
+    entry.restored = topics::RestoredTopic{.name = {}, .seen_ms = seen_ms, .messages_in = messages_in};
     return entry;
   };
   const auto loaded_ms = *parse_iso8601("2025-01-02T00:00:00Z");
@@ -473,9 +473,9 @@ TEST_CASE("a backlog that shrinks without consumers marks the position as outdat
   ingest_all(entry, kStart);
   entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 60, .consumers = 0}}), "broker-0:8080",
                             kStart + kMinute);
-  CHECK(inventory::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);
+  CHECK(topics::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);
   entry.ingest_internal_stats(pulsar::decode_internal_stats(internal_stats_json("7:39")).value(), kStart + kMinute);
-  CHECK_FALSE(inventory::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);
+  CHECK_FALSE(topics::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);
 }
 
 TEST_CASE("a backlog that a connected consumer reduces does not mark the position as outdated") {
@@ -483,7 +483,7 @@ TEST_CASE("a backlog that a connected consumer reduces does not mark the positio
   ingest_all(entry, kStart);
   entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 60, .consumers = 1}}), "broker-0:8080",
                             kStart + kMinute);
-  CHECK_FALSE(inventory::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);
+  CHECK_FALSE(topics::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);
 }
 
 TEST_CASE("a reader can have an empty name") {
@@ -493,7 +493,7 @@ TEST_CASE("a reader can have an empty name") {
       kStart);
   entry.ingest_internal_stats(
       pulsar::decode_internal_stats(internal_stats_json("7:19", "2025-01-01T00:00:00Z", "")).value(), kStart);
-  const auto view = inventory::assemble(entry, at(kStart));
+  const auto view = topics::assemble(entry, at(kStart));
   REQUIRE(view->cursors.size() == 1);
   CHECK(view->cursors[0].kind == model::CursorKind::kReader);
   CHECK(view->cursors[0].mark_delete.has_value());
@@ -508,7 +508,7 @@ TEST_CASE("without the durable flag, the cursor state identifies a reader") {
     internal.cursors[0].state = state;
     internal.cursors[0].cursor_ledger = ledger;
     entry.ingest_internal_stats(internal, kStart);
-    return inventory::assemble(entry, at(kStart))->cursors.at(0).kind;
+    return topics::assemble(entry, at(kStart))->cursors.at(0).kind;
   };
   CHECK(kind("Open", /*ledger=*/-1) == model::CursorKind::kReader);
   CHECK(kind("Uninitialized", /*ledger=*/-1) == model::CursorKind::kReader);  // as reported by Pulsar 2.8.2
@@ -534,7 +534,7 @@ TEST_CASE("readers on a system topic are not classified as system cursors") {
                                         {.name = "__system_reader-reader-470c80df07", .backlog = 0, .consumers = 1},
                                         {.name = "other", .backlog = 0, .consumers = 1}}),
                             "broker-0:8080", kStart);
-  const auto view = inventory::assemble(entry, at(kStart));
+  const auto view = topics::assemble(entry, at(kStart));
   CHECK(view->cursors.at(0).kind == model::CursorKind::kReader);
   CHECK(view->cursors.at(1).kind == model::CursorKind::kSystem);
   CHECK(view->cursors.at(2).kind == model::CursorKind::kReader);
@@ -552,7 +552,7 @@ TEST_CASE("cursor kinds follow the broker's replicator prefix and system cursor 
   entry.ingest_internal_stats(internal, kStart);
   auto context = at(kStart);
   context.cursor_names = {.replicator_prefix = "geo", .system = {"auditor"}};
-  const auto view = inventory::assemble(entry, context);
+  const auto view = topics::assemble(entry, context);
   REQUIRE(view->cursors.size() == 2);
   CHECK(view->cursors[0].kind == model::CursorKind::kSystem);
   // The replicator in the broker stats is merged with its cursor in internalStats.
@@ -568,7 +568,7 @@ TEST_CASE("during a ledger rollover the last listed ledger keeps its reported si
   internal.ledgers.back() = {.id = 8, .entries = 50, .bytes = 500};  // this ledger is already closed
   internal.last_confirmed = model::Position{9, 3};                   // ledger 9 is not listed yet
   entry.ingest_internal_stats(internal, kStart);
-  const auto ledgers = inventory::assemble(entry, at(kStart))->ledgers;
+  const auto ledgers = topics::assemble(entry, at(kStart))->ledgers;
   CHECK(ledgers.find(8)->entries == 50);
   CHECK(ledgers.find(8)->bytes == 500);
 }
@@ -580,7 +580,7 @@ TEST_CASE("extreme ledger sizes do not overflow") {
   for (const auto total : {-5LL, 1LL << 53}) {
     internal.total_bytes = total;
     entry.ingest_internal_stats(internal, kStart);
-    CHECK(inventory::assemble(entry, at(kStart))->ledgers.list().back().bytes >= 0);
+    CHECK(topics::assemble(entry, at(kStart))->ledgers.list().back().bytes >= 0);
   }
 }
 
@@ -590,7 +590,7 @@ TEST_CASE("broker stats do not mark a position from the same poll as outdated") 
   entry.ingest_internal_stats(pulsar::decode_internal_stats(internal_stats_json("7:39")).value(), kStart + kMinute);
   entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 60, .consumers = 0}}), "broker-0:8080",
                             kStart + kMinute);
-  CHECK_FALSE(inventory::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);
+  CHECK_FALSE(topics::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);
 }
 
 }  // namespace assemble_test

@@ -1,11 +1,11 @@
-#include "poller/inventory/clock_offset.h"
+#include "topics/clock_offset.h"
 
 #include <boost/pfr/core.hpp>
 #include <concepts>
 #include <set>
 
-#include "poller/inventory/topics/assemble.h"
 #include "support/catch.h"
+#include "topics/assemble.h"
 
 namespace clock_offset_test {
 
@@ -17,7 +17,7 @@ constexpr TimeMs kSecond = 1000;
 }  // namespace
 
 TEST_CASE("an offset within the precision of the Date header is ignored") {
-  inventory::ClockOffset clocks;
+  topics::ClockOffset clocks;
   CHECK(clocks.median_offset() == Duration{0});
   clocks.add_sample("a", kNow - kSecond, kNow, kNow + 40);
   CHECK(clocks.median_offset() == Duration{0});
@@ -29,7 +29,7 @@ TEST_CASE("an offset within the precision of the Date header is ignored") {
 
 // A Date header has whole seconds, so each measured offset includes 500 ms for the missing fraction.
 TEST_CASE("the cluster's clock offset is the median over its brokers") {
-  inventory::ClockOffset clocks;
+  topics::ClockOffset clocks;
   clocks.add_sample("a", kNow + 3600 * kSecond, kNow, kNow);
   CHECK(clocks.median_offset() == Duration{3600 * kSecond + 500});
   SECTION("a change of one second is ignored") {
@@ -52,7 +52,7 @@ TEST_CASE("the cluster's clock offset is the median over its brokers") {
 }
 
 TEST_CASE("offsets are tracked per broker and default to the median") {
-  inventory::ClockOffset clocks;
+  topics::ClockOffset clocks;
   CHECK_FALSE(clocks.has_measured_offset());
   CHECK_FALSE(clocks.take_changed_flag());
   for (const auto* name : {"a", "b", "c"}) clocks.add_sample(name, kNow, kNow, kNow);
@@ -93,7 +93,7 @@ TEST_CASE("every broker timestamp is converted to local time, and the other time
       &view.confirmed_unloaded_ms, &view.metadata_created_ms, &cursor.position_at_ms,     &cursor.consumers_at_ms,
       &cursor.backlog_at_ms,       &cursor.stats_at_ms,       &cursor.metadata_created_ms};
 
-  inventory::to_local_time(view, Duration{60 * kSecond});
+  topics::to_local_time(view, Duration{60 * kSecond});
 
   REQUIRE(times.contains(&cursor.expired_ms));
   for (OptionalTime* time : times) {
@@ -105,7 +105,7 @@ TEST_CASE("every broker timestamp is converted to local time, and the other time
 TEST_CASE("the close times of ledgers are converted to local time, and unknown times stay unknown") {
   model::TopicView view;
   view.ledgers = model::Ledgers{{{.id = 7, .entries = 10, .bytes = 100, .closed_ms = kNow}, {.id = 8}}};
-  inventory::to_local_time(view, Duration{60 * kSecond});
+  topics::to_local_time(view, Duration{60 * kSecond});
   CHECK(view.ledgers.list().at(0).closed_ms == kNow - 60 * kSecond);
   CHECK_FALSE(view.ledgers.list().at(1).closed_ms);
   CHECK_FALSE(view.modified_ms);

@@ -8,7 +8,7 @@
 
 #include "base/time.h"
 
-namespace tidemark::history {
+namespace tidemark::topics {
 
 // What a topic's stats say about its traffic.
 struct Traffic {
@@ -36,4 +36,4 @@ inline bool is_in_flight(float seconds, Duration lag_floor) {
   return seconds <= kShareOfLagFloor * std::chrono::duration<double>(lag_floor).count();
 }
 
-}  // namespace tidemark::history
+}  // namespace tidemark::topics

@@ -1,4 +1,4 @@
-#include "history/record/topic_table.h"
+#include "topics/topic_table.h"
 
 #include <algorithm>
 #include <random>
@@ -12,9 +12,9 @@
 namespace topic_table_test {
 
 using tidemark::TimeMs;
-using tidemark::history::PackedHistory;
-using tidemark::history::TopicRecord;
-using tidemark::history::TopicTable;
+using tidemark::topics::PackedHistory;
+using tidemark::topics::TopicRecord;
+using tidemark::topics::TopicTable;
 
 namespace {
 
@@ -58,7 +58,7 @@ TEST_CASE("a record that is erased and added again gets its history back, and no
   TopicRecord& second = table.add("orders");
   CHECK(second.history.seen_ms() == 1000);
   CHECK(second.history.message() == packed.message());
-  CHECK(second.take_change() == tidemark::history::Change::kOther);
+  CHECK(second.take_change() == tidemark::topics::Change::kOther);
   CHECK_FALSE(second.carry_over.is_healthy);
   CHECK(table.unmonitored().empty());
 }

@@ -1,11 +1,11 @@
-#include "history/record/inspection_signs.h"
+#include "topics/inspection_signs.h"
 
 #include <algorithm>
 #include <limits>
 
-#include "history/record/storage_growth.h"
+#include "topics/storage_growth.h"
 
-namespace tidemark::history {
+namespace tidemark::topics {
 namespace {
 
 // Whether a subscription with consumers, or a replicator, shows signs of not making progress.
@@ -88,4 +88,4 @@ double unacknowledged_span_seconds(const pulsar::BrokerStatsTopic& topic) {
   return span;
 }
 
-}  // namespace tidemark::history
+}  // namespace tidemark::topics

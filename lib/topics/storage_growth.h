@@ -5,7 +5,7 @@
 
 #include "base/wrapping_add.h"
 
-namespace tidemark::history {
+namespace tidemark::topics {
 
 // Returns an upper bound on the storage that `messages` with `published_bytes` take.
 inline std::int64_t max_stored_bytes(std::int64_t messages, std::int64_t published_bytes) {
@@ -25,4 +25,4 @@ inline bool explains_growth(std::int64_t messages, std::int64_t published_bytes,
   return !is_excess_growth(grown_bytes, max_stored_bytes(messages, published_bytes));
 }
 
-}  // namespace tidemark::history
+}  // namespace tidemark::topics

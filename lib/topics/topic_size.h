@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-namespace tidemark::history {
+namespace tidemark::topics {
 
 // The properties of a topic that decide how much memory it takes. All are 0 while only its name is known.
 struct TopicSize {
@@ -12,4 +12,4 @@ struct TopicSize {
   std::uint32_t packed_bytes = 0;       // the memory of the packed responses, history and results, with all copies
 };
 
-}  // namespace tidemark::history
+}  // namespace tidemark::topics

@@ -1,5 +1,5 @@
-#include "history/record/topic_record.h"
 #include "support/catch.h"
+#include "topics/topic_record.h"
 
 namespace known_ledgers_test {
 
@@ -14,11 +14,11 @@ TEST_CASE("close times are merged into a very long ledger list") {
     internal.ledgers.push_back({.id = id, .entries = 10, .bytes = 100});
     info.ledgers.push_back({.id = id, .entries = 10, .bytes = 100, .closed_ms = 1000 + id});
   }
-  const history::TopicRecord entry;
-  history::TopicResponses responses(entry);
+  const topics::TopicRecord entry;
+  topics::TopicResponses responses(entry);
   responses.internal = &internal;
   responses.info = &info;
-  const auto ledgers = history::known_ledgers(entry, responses, model::Loaded::kYes);
+  const auto ledgers = topics::known_ledgers(entry, responses, model::Loaded::kYes);
   CHECK(ledgers.list()[kCount - 2].closed_ms == 1000 + kCount - 2);
 }
 
@@ -30,10 +30,10 @@ TEST_CASE("ledgers that a broker lists out of order get their close times") {
   pulsar::InternalInfo info;
   info.ledgers = {{.id = 7, .entries = 10, .bytes = 100, .closed_ms = 7000},
                   {.id = 6, .entries = 10, .bytes = 100, .closed_ms = 6000}};
-  history::TopicRecord entry;
+  topics::TopicRecord entry;
   entry.ingest_internal_stats(internal, 1);
   entry.ingest_info(info, 1);
-  const auto ledgers = history::known_ledgers(entry, history::TopicResponses(entry), model::Loaded::kYes);
+  const auto ledgers = topics::known_ledgers(entry, topics::TopicResponses(entry), model::Loaded::kYes);
   CHECK(ledgers.find(6)->closed_ms == 6000);
   CHECK(!ledgers.find(8)->closed_ms);
 }

@@ -2,11 +2,11 @@
 
 #include <cstdint>
 
-#include "history/record/packed_history.h"
-#include "history/record/reported_topic.h"
 #include "model/results/topic_row.h"
+#include "topics/packed_history.h"
+#include "topics/reported_topic.h"
 
-namespace tidemark::history {
+namespace tidemark::topics {
 
 // What detector::HealthyTopics keeps from the last evaluation of a topic, to carry it over to later polls.
 struct CarryOver {
@@ -45,4 +45,4 @@ struct TopicRecord : ReportedTopic {
   CarryOver carry_over;
 };
 
-}  // namespace tidemark::history
+}  // namespace tidemark::topics

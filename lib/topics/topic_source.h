@@ -2,10 +2,10 @@
 
 #include <cstddef>
 
-#include "history/record/topic_record.h"
 #include "model/snapshot.h"
+#include "topics/topic_record.h"
 
-namespace tidemark::history {
+namespace tidemark::topics {
 
 // The topics of one poll, sorted by name, as the poller passes them to the detector. A TopicView takes kilobytes, so a
 // source builds each one on request. Not thread-safe.
@@ -23,4 +23,4 @@ class TopicSource {
   virtual void peek_view(std::size_t index, model::TopicView& view) = 0;
 };
 
-}  // namespace tidemark::history
+}  // namespace tidemark::topics

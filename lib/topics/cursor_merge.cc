@@ -9,9 +9,9 @@
 #include "base/name_lookup.h"
 #include "base/time.h"
 #include "model/consumer_identity.h"
-#include "poller/inventory/topics/assemble.h"
+#include "topics/assemble.h"
 
-namespace tidemark::inventory {
+namespace tidemark::topics {
 namespace {
 
 using model::CursorKind;
@@ -287,4 +287,4 @@ void merge_cursors(const TopicRecord& topic, const TopicResponses& responses, co
   assert(std::ranges::is_sorted(view.cursors, {}, &CursorView::name));
 }
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::topics

@@ -11,7 +11,7 @@
 #include "base/time.h"
 #include "model/snapshot.h"
 
-namespace tidemark::inventory {
+namespace tidemark::topics {
 
 class ClockOffset {
  public:
@@ -39,4 +39,4 @@ class ClockOffset {
 // Converts a topic's timestamps from the broker's clock to the local clock by subtracting `offset`.
 void to_local_time(model::TopicView& view, Duration offset);
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::topics

@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "history/record/topic_record.h"
+#include "topics/topic_record.h"
 
-namespace tidemark::history {
+namespace tidemark::topics {
 
 // The records of a cluster's topics. Lookup is by hash, because every poll looks up every topic. A pointer to a record
 // is valid until the record is erased. Not thread-safe.
@@ -52,4 +52,4 @@ class TopicTable {
   HistoryByTopic unmonitored_;
 };
 
-}  // namespace tidemark::history
+}  // namespace tidemark::topics

@@ -6,7 +6,7 @@
 #include "base/time.h"
 #include "model/compact/shared_bytes.h"
 
-namespace tidemark::history {
+namespace tidemark::topics {
 
 // The history of one topic between polls, as bytes that only lib/history can read. Copies share those bytes, which
 // never change, so a copy is cheap and may be used on another thread.
@@ -37,4 +37,4 @@ class PackedHistory {
   std::size_t cursors_ = 0;
 };
 
-}  // namespace tidemark::history
+}  // namespace tidemark::topics

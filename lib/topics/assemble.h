@@ -7,10 +7,10 @@
 
 #include "base/time.h"
 #include "model/snapshot.h"
-#include "poller/inventory/clock_offset.h"
-#include "poller/inventory/topics/record.h"
+#include "topics/clock_offset.h"
+#include "topics/topic_record.h"
 
-namespace tidemark::inventory {
+namespace tidemark::topics {
 
 // The information about the poll and the cluster that assemble() needs to build a TopicView.
 struct AssembleContext {
@@ -41,4 +41,4 @@ void assemble_into(model::TopicView& view, const TopicRecord& entry, const Topic
 void merge_cursors(const TopicRecord& topic, const TopicResponses& responses, const AssembleContext& context,
                    model::TopicView& view);
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::topics

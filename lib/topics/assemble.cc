@@ -1,13 +1,13 @@
-#include "poller/inventory/topics/assemble.h"
+#include "topics/assemble.h"
 
 #include <algorithm>
 #include <utility>
 #include <vector>
 
 #include "base/time.h"
-#include "poller/inventory/clock_offset.h"
+#include "topics/clock_offset.h"
 
-namespace tidemark::inventory {
+namespace tidemark::topics {
 namespace {
 
 using model::Loaded;
@@ -200,7 +200,7 @@ void assemble_into(TopicView& view, const TopicRecord& entry, const TopicRespons
     view.compacted_bytes = std::max<std::int64_t>(0, compacted.bytes.value_or(0));
     view.compacted_entries = std::max<std::int64_t>(0, compacted.entries.value_or(0));
   }
-  view.ledgers = history::known_ledgers(entry, responses, view.loaded);
+  view.ledgers = known_ledgers(entry, responses, view.loaded);
   fill_counters(entry, responses, view);
   if (const auto& size = entry.rare().untracked_size; size && entry.is_oversized()) {
     view.total_bytes = size->storage_bytes;
@@ -223,4 +223,4 @@ std::shared_ptr<const TopicView> assemble(const TopicRecord& entry, const Assemb
   return view;
 }
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::topics

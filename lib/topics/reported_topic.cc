@@ -1,4 +1,4 @@
-#include "history/record/reported_topic.h"
+#include "topics/reported_topic.h"
 
 #include <algorithm>
 #include <cassert>
@@ -8,11 +8,11 @@
 #include <utility>
 
 #include "base/name_lookup.h"
-#include "history/record/storage_growth.h"
-#include "history/topic/in_flight.h"
 #include "model/names.h"
+#include "topics/in_flight.h"
+#include "topics/storage_growth.h"
 
-namespace tidemark::history {
+namespace tidemark::topics {
 namespace {
 
 // For this long after a subscription is deleted, a drop in the topic's size triggers an internalStats request, to see
@@ -189,7 +189,7 @@ void ReportedTopic::store_traffic(const pulsar::BrokerStatsTopic& response) {
   constexpr double kMaxRate = std::numeric_limits<float>::max();
   rate_in = static_cast<float>(std::clamp(response.rate_in, 0.0, kMaxRate));
   rate_out = static_cast<float>(std::min(dispatched, kMaxRate));
-  backlog_seconds = history::backlog_seconds(
+  backlog_seconds = topics::backlog_seconds(
       {response.rate_in, response.messages_in, response.bytes_in, response.backlog_bytes}, most_entries);
   backlog_bytes = std::max<std::int64_t>(0, response.backlog_bytes);
   storage_bytes = std::max<std::int64_t>(0, response.storage_bytes);
@@ -238,7 +238,7 @@ bool ReportedTopic::ingest_broker_stats(pulsar::BrokerStatsTopic response, const
                               has_only_new_backlog(*before, response);
   update_backlog_floors(before, response, at, is_backlog_new);
   broker_stats_reason = inspection_reason(response, is_backlog_new);
-  unacknowledged_span_seconds = is_backlog_new ? 0 : static_cast<float>(history::unacknowledged_span_seconds(response));
+  unacknowledged_span_seconds = is_backlog_new ? 0 : static_cast<float>(topics::unacknowledged_span_seconds(response));
   // Move the hash of the JSON out of the response before comparing responses. The hash also changes with fields that
   // Tidemark does not use.
   fingerprint = std::exchange(response.fingerprint, {});
@@ -439,4 +439,4 @@ model::Ledgers known_ledgers(const ReportedTopic& entry, const TopicResponses& r
   return model::Ledgers(std::move(ledgers), internal->omitted_ledgers);
 }
 
-}  // namespace tidemark::history
+}  // namespace tidemark::topics
