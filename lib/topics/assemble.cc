@@ -4,7 +4,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/lookup.h"
 #include "base/time.h"
+#include "model/consumer_identity.h"
+#include "model/names.h"
 #include "topics/clock_offset.h"
 
 namespace tidemark::topics {
@@ -20,10 +23,10 @@ bool closed_gracefully(const pulsar::InternalInfo& info) {
                      [](const auto& cursor) { return cursor.cursor_ledger == -1; });
 }
 
-Loaded load_state_without_broker_stats(const TopicRecord& entry, const TopicResponses& responses, TimeMs now) {
-  const OptionalTime own = later_of(entry.stats.at_ms, entry.internal.at_ms);
+Loaded load_state_without_broker_stats(const TopicView& view, const TopicResponses& responses, TimeMs now) {
+  const OptionalTime own = later_of(view.stats_at_ms, view.internal_stats_at_ms);
   if (own == now) return Loaded::kYes;
-  if (responses.info != nullptr && is_newer(entry.info.at_ms, own) && closed_gracefully(*responses.info))
+  if (responses.info != nullptr && is_newer(view.internal_info_at_ms, own) && closed_gracefully(*responses.info))
     return Loaded::kNo;
   return Loaded::kUnknown;
 }
@@ -43,11 +46,11 @@ void copy_counters(const auto& source, TopicView& view) {
   view.rate_in = source.rate_in;
 }
 
-void fill_counters(const TopicRecord& entry, const TopicResponses& responses, TopicView& view) {
+void fill_counters(const TopicResponses& responses, TopicView& view) {
   if (responses.broker_stats != nullptr) copy_counters(*responses.broker_stats, view);
   const auto* stats = responses.stats;
   if (stats == nullptr) return;
-  if (!is_newer(entry.broker_stats.at_ms, entry.stats.at_ms)) copy_counters(*stats, view);
+  if (!is_newer(view.broker_stats_at_ms, view.stats_at_ms)) copy_counters(*stats, view);
   view.compacted_ms = stats->compacted_ms;
   view.reports_compaction_time = stats->reports_compaction_time;
   view.last_compaction_failed =
@@ -62,7 +65,7 @@ void fill_counters(const TopicRecord& entry, const TopicResponses& responses, To
   // The broker resets its entry and message counters when it loads the topic. Their ratio within one poll is therefore
   // the average number of entries per message.
   const auto* internal = responses.internal;
-  if (internal != nullptr && entry.stats.at_ms == entry.internal.at_ms && stats->messages_in > 0) {
+  if (internal != nullptr && view.stats_at_ms == view.internal_stats_at_ms && stats->messages_in > 0) {
     view.entries_per_message = static_cast<double>(internal->entries_added) / static_cast<double>(stats->messages_in);
   }
 }
@@ -121,9 +124,10 @@ bool was_just_loaded(const TopicRecord& entry, const pulsar::InternalInfo& info,
 }
 
 // Whether a broker has the topic loaded. Returns kUnknown unless the responses prove one or the other.
-Loaded loaded_state(const TopicRecord& entry, const TopicResponses& responses, const AssembleContext& context) {
+Loaded loaded_state(const TopicRecord& entry, const TopicView& view, const TopicResponses& responses,
+                    const AssembleContext& context) {
   if (context.per_topic_max_age) return load_state_in_per_topic_mode(entry, context.now, *context.per_topic_max_age);
-  if (!context.has_broker_stats) return load_state_without_broker_stats(entry, responses, context.now);
+  if (!context.has_broker_stats) return load_state_without_broker_stats(view, responses, context.now);
   if (latest_of({entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms}) == context.now)
     return Loaded::kYes;
   if (!entry.missing_since_ms) return Loaded::kUnknown;
@@ -161,6 +165,33 @@ void reset(TopicView& view) {
   view = std::move(empty);
 }
 
+// Adds the content of `responses` to a view that has their times and its load state.
+void merge_responses(const TopicResponses& responses, const std::set<std::string>& outdated_positions,
+                     const AssembleContext& context, TopicView& view) {
+  if (const auto* info = responses.info) {
+    view.modified_ms = info->modified_ms;
+    view.metadata_created_ms = info->created_ms;
+    if (!info->shadow_source.empty()) view.shadow_source = info->shadow_source;
+    view.terminated = info->terminated;
+  }
+  if (const auto* internal = responses.internal) {
+    view.terminated = view.terminated || internal->state == "Terminated";
+    view.shadow_topics = pulsar::shadow_topics(*internal, context.cursor_names.replicator_prefix);
+    const model::Ledger compacted = internal->compacted_ledger.value_or(model::Ledger{});
+    view.compacted_bytes = std::max<std::int64_t>(0, compacted.bytes.value_or(0));
+    view.compacted_entries = std::max<std::int64_t>(0, compacted.entries.value_or(0));
+  }
+  view.ledgers = known_ledgers(responses, view.loaded);
+  fill_counters(responses, view);
+  merge_cursors(responses, outdated_positions, context, view);
+  if (view.loaded == Loaded::kNo) {
+    disconnect_consumers(view);
+  } else if (responses.internal != nullptr) {
+    fill_from_internal_stats(*responses.internal, view);
+    fill_load_time(*responses.internal, view);
+  }
+}
+
 }  // namespace
 
 void assemble_into(TopicView& view, const TopicRecord& entry, const TopicResponses& responses,
@@ -173,12 +204,12 @@ void assemble_into(TopicView& view, const TopicRecord& entry, const TopicRespons
   view.listed = entry.listed_ms.has_value();
   view.untracked_subscriptions = entry.untracked_subscriptions;
   view.pending = entry.first_reads.is_pending();
-  view.loaded = loaded_state(entry, responses, context);
-  view.has_too_large_stats = entry.has_too_large_stats && view.loaded != Loaded::kNo;
   view.broker_stats_at_ms = entry.broker_stats.at_ms;
   view.stats_at_ms = entry.stats.at_ms;
   view.internal_stats_at_ms = entry.internal.at_ms;
   view.internal_info_at_ms = entry.info.at_ms;
+  view.loaded = loaded_state(entry, view, responses, context);
+  view.has_too_large_stats = entry.has_too_large_stats && view.loaded != Loaded::kNo;
   view.refresh_interval = view.loaded == Loaded::kNo ? entry.rare().info_schedule.interval : entry.schedule.interval;
   // Without broker stats, only internal-info can show that the topic is unloaded.
   view.confirmed_unloaded_ms = context.has_broker_stats ? entry.rare().missing_ms : entry.info.at_ms;
@@ -186,32 +217,16 @@ void assemble_into(TopicView& view, const TopicRecord& entry, const TopicRespons
       !context.has_broker_stats || is_at_or_before(entry.missing_since_ms, entry.info.at_ms);
   view.epoch = entry.epoch;
   view.owner_unreachable = view.loaded == Loaded::kUnknown && !entry.missing_since_ms;
-  if (const auto* info = responses.info) {
-    view.modified_ms = info->modified_ms;
-    view.metadata_created_ms = info->created_ms;
-    view.shadow_source = info->shadow_source;
-    view.terminated = info->terminated;
-  }
-  if (view.shadow_source.empty()) view.shadow_source = entry.rare().parent_shadow_source.unpack();
-  if (const auto* internal = responses.internal) {
-    view.terminated = view.terminated || internal->state == "Terminated";
-    view.shadow_topics = pulsar::shadow_topics(*internal, context.cursor_names.replicator_prefix);
-    const model::Ledger compacted = internal->compacted_ledger.value_or(model::Ledger{});
-    view.compacted_bytes = std::max<std::int64_t>(0, compacted.bytes.value_or(0));
-    view.compacted_entries = std::max<std::int64_t>(0, compacted.entries.value_or(0));
-  }
-  view.ledgers = known_ledgers(entry, responses, view.loaded);
-  fill_counters(entry, responses, view);
+  view.shadow_source = entry.rare().parent_shadow_source.unpack();
+  merge_responses(responses, entry.rare().outdated_positions.unpack(), context, view);
   if (const auto& size = entry.rare().untracked_size; size && entry.is_oversized()) {
     view.total_bytes = size->storage_bytes;
     view.backlog_bytes = size->backlog_bytes;
   }
-  merge_cursors(entry, responses, context, view);
-  if (view.loaded == Loaded::kNo) {
-    disconnect_consumers(view);
-  } else if (responses.internal != nullptr) {
-    fill_from_internal_stats(*responses.internal, view);
-    fill_load_time(*responses.internal, view);
+  const pulsar::EncodedConsumers new_consumers = entry.new_consumers.unpack();
+  for (model::CursorView& cursor : view.cursors) {
+    if (const std::string* encoded = find_value(new_consumers, cursor.name))
+      cursor.consumer_identity = std::make_shared<model::ConsumerIdentity>(model::decode_consumer(*encoded));
   }
   const auto offset = owner_clock_offset(entry, context);
   if (offset != Duration{0}) to_local_time(view, offset);
@@ -220,6 +235,34 @@ void assemble_into(TopicView& view, const TopicRecord& entry, const TopicRespons
 std::shared_ptr<const TopicView> assemble(const TopicRecord& entry, const AssembleContext& context) {
   auto view = std::make_shared<TopicView>();
   assemble_into(*view, entry, TopicResponses(entry), context);
+  return view;
+}
+
+std::shared_ptr<const TopicView> assemble(FreshTopic topic, const AssembleContext& context) {
+  auto view = std::make_shared<TopicView>();
+  view->name = topic.name;
+  view->shadow_source = topic.parent_shadow_source;
+  if (const auto parts = model::parse_topic(topic.name)) {
+    view->ns = parts->ns;
+    view->system = model::is_system_topic(*parts);
+  }
+  const auto add = [&](auto& response, OptionalTime& at_ms) -> decltype(&*response) {
+    if (!response) return nullptr;
+    sort_lists(*response);
+    at_ms = context.now;
+    return &*response;
+  };
+  TopicResponses responses;
+  responses.broker_stats = add(topic.broker_stats, view->broker_stats_at_ms);
+  responses.info = add(topic.info, view->internal_info_at_ms);
+  responses.internal = add(topic.internal, view->internal_stats_at_ms);
+  responses.stats = add(topic.stats, view->stats_at_ms);
+  responses.is_info_older = topic.internal.has_value();
+  view->loaded = load_state_without_broker_stats(*view, responses, context.now);
+  view->owner_unreachable = view->loaded == Loaded::kUnknown;
+  view->confirmed_unloaded_ms = view->internal_info_at_ms;
+  view->positions_read_since_unload = true;
+  merge_responses(responses, /*outdated_positions=*/{}, context, *view);
   return view;
 }
 

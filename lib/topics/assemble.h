@@ -4,6 +4,8 @@
 
 #include <memory>
 #include <optional>
+#include <set>
+#include <string>
 
 #include "base/time.h"
 #include "model/snapshot.h"
@@ -31,14 +33,27 @@ struct AssembleContext {
 // Merges a topic's cached responses into an immutable TopicView, with all timestamps on the local clock.
 std::shared_ptr<const model::TopicView> assemble(const TopicRecord& entry, const AssembleContext& context);
 
+// The responses that a command has just read from one topic, in the order of the members. They have no record.
+struct FreshTopic {
+  std::string name = {};
+  std::string parent_shadow_source = {};  // source topic if this is a partition of a shadow topic
+  std::optional<pulsar::BrokerStatsTopic> broker_stats = {};
+  std::optional<pulsar::InternalInfo> info = {};
+  std::optional<pulsar::InternalStats> internal = {};
+  std::optional<pulsar::TopicStats> stats = {};  // needs `internal` if there is `info`
+};
+
+// Merges responses that are current at `context.now`. Timestamps stay on the broker's clock.
+std::shared_ptr<const model::TopicView> assemble(FreshTopic topic, const AssembleContext& context);
+
 // Like assemble(), but overwrites `view` and reuses its allocations. `responses` must be those of `entry`.
 void assemble_into(model::TopicView& view, const TopicRecord& entry, const TopicResponses& responses,
                    const AssembleContext& context);
 
 // Replaces `view.cursors` with the cursors from all cached responses of a topic, sorted by name. A cursor counts as
 // deleted if a newer response should list it but does not. For that comparison, broker stats count as one stats period
-// old, because brokers cache them. `view.loaded` must be set.
-void merge_cursors(const TopicRecord& topic, const TopicResponses& responses, const AssembleContext& context,
-                   model::TopicView& view);
+// old, because brokers cache them. `view` must have its load state and the times of the responses.
+void merge_cursors(const TopicResponses& responses, const std::set<std::string>& outdated_positions,
+                   const AssembleContext& context, model::TopicView& view);
 
 }  // namespace tidemark::topics

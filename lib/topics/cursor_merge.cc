@@ -8,7 +8,6 @@
 
 #include "base/name_lookup.h"
 #include "base/time.h"
-#include "model/consumer_identity.h"
 #include "topics/assemble.h"
 
 namespace tidemark::topics {
@@ -53,13 +52,9 @@ std::int64_t count_delayed_entries(const pulsar::StatsSubscription& subscription
 
 class CursorMerger {
  public:
-  CursorMerger(const TopicRecord& topic, const TopicResponses& responses, const model::TopicView& view,
-               const AssembleContext& context)
-      : topic_(topic),
-        responses_(responses),
-        loaded_(view.loaded),
-        info_read_since_unload_(view.positions_read_since_unload),
-        context_(context) {}
+  CursorMerger(const model::TopicView& topic, const TopicResponses& responses,
+               const std::set<std::string>& outdated_positions, const AssembleContext& context)
+      : topic_(topic), responses_(responses), outdated_positions_(outdated_positions), context_(context) {}
 
   void run(std::vector<CursorView>& views) {
     if (const auto* restored = responses_.restored) {
@@ -69,11 +64,6 @@ class CursorMerger {
     if (responses_.stats != nullptr) merge_topic_stats(*responses_.stats);
     if (responses_.internal != nullptr) merge_internal_stats(*responses_.internal);
     if (responses_.info != nullptr) merge_internal_info(*responses_.info);
-    for (const auto& [name, encoded] : topic_.new_consumers.unpack()) {
-      if (const auto found = entries_.find(name); found != entries_.end())
-        found->second.view.consumer_identity =
-            std::make_shared<model::ConsumerIdentity>(model::decode_consumer(encoded));
-    }
     views.clear();
     views.reserve(entries_.size());
     // Apply removals after all additions, so that an older response cannot bring back a deleted cursor.
@@ -113,18 +103,19 @@ class CursorMerger {
     };
     // Broker stats omit internal cursors, and can be one stats period old.
     if (responses_.broker_stats != nullptr && kind == CursorKind::kSubscription)
-      expect_in(responses_.broker_stats->subscriptions, topic_.broker_stats.at_ms - context_.stats_period);
+      expect_in(responses_.broker_stats->subscriptions, topic_.broker_stats_at_ms - context_.stats_period);
     const bool in_stats =
         kind == CursorKind::kSubscription || kind == CursorKind::kReader || kind == CursorKind::kCompaction;
-    if (responses_.stats != nullptr && in_stats) expect_in(responses_.stats->subscriptions, topic_.stats.at_ms);
-    if (responses_.internal != nullptr) expect_in(responses_.internal->cursors, topic_.internal.at_ms);
-    if (responses_.info != nullptr && (kind != CursorKind::kReader || loaded_ == Loaded::kNo))
-      expect_in(responses_.info->cursors, topic_.info.at_ms);
+    if (responses_.stats != nullptr && in_stats) expect_in(responses_.stats->subscriptions, topic_.stats_at_ms);
+    if (responses_.internal != nullptr) expect_in(responses_.internal->cursors, topic_.internal_stats_at_ms);
+    if (responses_.info != nullptr && !responses_.is_info_older &&
+        (kind != CursorKind::kReader || topic_.loaded == Loaded::kNo))
+      expect_in(responses_.info->cursors, topic_.internal_info_at_ms);
     return newest;
   }
 
   void merge_broker_stats(const pulsar::BrokerStatsTopic& broker_stats) {
-    const auto at = topic_.broker_stats.at_ms;
+    const auto at = topic_.broker_stats_at_ms;
     for (const auto& subscription : broker_stats.subscriptions) {
       // Subtract 1 ms so that per-topic responses from the same poll take precedence over broker stats.
       auto& view = record_cursor(subscription.name, at - Duration{1}).view;
@@ -148,7 +139,7 @@ class CursorMerger {
       const auto& name =
           replicator_names_.emplace_front(context_.cursor_names.replicator_prefix + "." + replicator.cluster);
       auto& view = record_cursor(name, listed_at).view;
-      if (view.connected && is_newer(topic_.broker_stats.at_ms, at)) continue;
+      if (view.connected && is_newer(topic_.broker_stats_at_ms, at)) continue;
       view.connected = replicator.connected;
       view.backlog_entries = replicator.backlog_entries;
       view.backlog_at_ms = at;
@@ -156,7 +147,7 @@ class CursorMerger {
   }
 
   void merge_topic_stats(const pulsar::TopicStats& stats) {
-    const auto at = topic_.stats.at_ms;
+    const auto at = topic_.stats_at_ms;
     for (const auto& subscription : stats.subscriptions) {
       auto& entry = record_cursor(subscription.name, at);
       entry.durability_known = true;
@@ -166,7 +157,7 @@ class CursorMerger {
       } else if (view.kind == CursorKind::kReader) {
         view.kind = kind_of(subscription.name);
       }
-      if (!is_newer(topic_.broker_stats.at_ms, at) || !view.consumers) copy_consumer_stats(subscription, view);
+      if (!is_newer(topic_.broker_stats_at_ms, at) || !view.consumers) copy_consumer_stats(subscription, view);
       if (has_same_consumers(subscription, view)) view.consumer_list = subscription.consumers;
       view.delayed_entries = count_delayed_entries(subscription, context_);
       view.messages_out = subscription.messages_out;
@@ -188,16 +179,16 @@ class CursorMerger {
 
   void copy_consumer_stats(const pulsar::StatsSubscription& subscription, CursorView& view) const {
     view.consumers = static_cast<int>(subscription.consumers.size());
-    view.consumers_at_ms = topic_.stats.at_ms;
+    view.consumers_at_ms = topic_.stats_at_ms;
     view.type = subscription.type;
     view.backlog_entries = subscription.backlog_entries;
-    view.backlog_at_ms = topic_.stats.at_ms;
+    view.backlog_at_ms = topic_.stats_at_ms;
     view.load = subscription.load;
     view.connected_since_ms = connected_since(subscription);
   }
 
   void merge_internal_stats(const pulsar::InternalStats& internal) {
-    const auto at = topic_.internal.at_ms;
+    const auto at = topic_.internal_stats_at_ms;
     for (const auto& cursor : internal.cursors) {
       auto& entry = record_cursor(cursor.name, at);
       auto& view = entry.view;
@@ -208,7 +199,7 @@ class CursorMerger {
       view.position_at_ms = at;
       view.position_outdated = outdated_positions_.contains(cursor.name);
       view.acked = cursor.acked;
-      if (!is_newer(topic_.broker_stats.at_ms, at)) view.acked_ranges = cursor.acked_ranges;
+      if (!is_newer(topic_.broker_stats_at_ms, at)) view.acked_ranges = cursor.acked_ranges;
       view.cursor_ledger = cursor.cursor_ledger.value_or(-1);
       view.cursor_ledger_last_entry = cursor.cursor_ledger_last_entry;
       view.cursor_state = cursor.state;
@@ -218,11 +209,11 @@ class CursorMerger {
   }
 
   void merge_internal_info(const pulsar::InternalInfo& info) {
-    const auto at = topic_.info.at_ms;
+    const auto at = topic_.internal_info_at_ms;
     // The metadata store holds only durable cursors. If the durable flag is unknown, a cursor that is in internalStats
     // but not in a newer internal-info response is a reader.
     const auto* internal = responses_.internal;
-    const bool newer = internal != nullptr && !is_newer(topic_.internal.at_ms, at);
+    const bool newer = internal != nullptr && !responses_.is_info_older;
     for (auto& [name, entry] : entries_) {
       if (newer && !entry.durability_known && find_named(internal->cursors, name) != nullptr &&
           find_named(info.cursors, name) == nullptr)
@@ -243,13 +234,13 @@ class CursorMerger {
 
   // The mark-delete position in internal-info is exact if there is no cursor ledger, and a lower bound otherwise.
   void merge_stored_position(const pulsar::InfoCursor& cursor, CursorView& view) const {
-    const auto at = topic_.info.at_ms;
+    const auto at = topic_.internal_info_at_ms;
     const bool exact = cursor.cursor_ledger == -1;
     const bool read_from_broker = view.mark_delete.has_value();
-    if (read_from_broker && (loaded_ != Loaded::kNo || is_newer(topic_.internal.at_ms, at))) return;
+    if (read_from_broker && (topic_.loaded != Loaded::kNo || responses_.is_info_older)) return;
     // Keep the position from internalStats if the stored position is older and was read while the topic was loaded.
     // When a broker moves a cursor past a deleted ledger, it does not update the metadata store.
-    if (exact && !info_read_since_unload_ && cursor.mark_delete < view.mark_delete) return;
+    if (exact && !topic_.positions_read_since_unload && cursor.mark_delete < view.mark_delete) return;
     view.cursor_ledger = cursor.cursor_ledger;
     const bool moved = cursor.mark_delete > view.mark_delete;
     if (!exact && read_from_broker && !moved && !outdated_positions_.contains(cursor.name) &&
@@ -268,11 +259,9 @@ class CursorMerger {
     view.position_outdated = false;
   }
 
-  const TopicRecord& topic_;
+  const model::TopicView& topic_;
   const TopicResponses& responses_;
-  const std::set<std::string> outdated_positions_ = topic_.rare().outdated_positions.unpack();
-  Loaded loaded_;
-  bool info_read_since_unload_;
+  const std::set<std::string>& outdated_positions_;
   const AssembleContext& context_;
   // The cursors by name. The keys point into the responses or into `replicator_names_`.
   std::map<std::string_view, MergedCursor> entries_;
@@ -281,9 +270,9 @@ class CursorMerger {
 
 }  // namespace
 
-void merge_cursors(const TopicRecord& topic, const TopicResponses& responses, const AssembleContext& context,
-                   model::TopicView& view) {
-  CursorMerger(topic, responses, view, context).run(view.cursors);
+void merge_cursors(const TopicResponses& responses, const std::set<std::string>& outdated_positions,
+                   const AssembleContext& context, model::TopicView& view) {
+  CursorMerger(view, responses, outdated_positions, context).run(view.cursors);
   assert(std::ranges::is_sorted(view.cursors, {}, &CursorView::name));
 }
 

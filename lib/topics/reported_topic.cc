@@ -200,7 +200,7 @@ void ReportedTopic::store_traffic(const pulsar::BrokerStatsTopic& response) {
 bool ReportedTopic::ingest_broker_stats(pulsar::BrokerStatsTopic response, const std::string& broker, TimeMs at,
                                         Duration age, std::string_view json, const model::MetadataKeys& metadata_keys) {
   bool inspect = false;
-  sort_by_name(response.subscriptions);
+  sort_lists(response);
   const auto is_listed = [&](const auto& cursor) { return find_named(response.subscriptions, cursor) != nullptr; };
   restored.modify([&](RestoredTopic& saved) { std::erase_if(saved.cursors, is_listed); });
   thread_local pulsar::BrokerStatsTopic buffer;  // reused to avoid allocations
@@ -333,7 +333,7 @@ void ReportedTopic::reuse_backlog_ages(pulsar::TopicStats& response, TimeMs at) 
 }
 
 void ReportedTopic::ingest_stats(pulsar::TopicStats response, TimeMs at) {
-  sort_by_name(response.subscriptions);
+  sort_lists(response);
   reuse_backlog_ages(response, at);
   const auto before = stats.response.unpack();
   if (stats.response && (response.bytes_in < before.bytes_in || response.messages_in < before.messages_in)) {
@@ -349,8 +349,7 @@ void ReportedTopic::ingest_stats(pulsar::TopicStats response, TimeMs at) {
 }
 
 void ReportedTopic::ingest_internal_stats(pulsar::InternalStats response, TimeMs at) {
-  std::ranges::sort(response.ledgers, {}, &model::Ledger::id);
-  sort_by_name(response.cursors);
+  sort_lists(response);
   const auto before = internal.response.unpack();
   if (internal.response && (response.entries_added < before.entries_added || cursors_were_reopened(before, response))) {
     count_topic_load(internal.at_ms, at);
@@ -374,8 +373,7 @@ void ReportedTopic::ingest_internal_stats(pulsar::InternalStats response, TimeMs
 }
 
 void ReportedTopic::ingest_info(pulsar::InternalInfo response, TimeMs at) {
-  std::ranges::sort(response.ledgers, {}, &model::Ledger::id);
-  sort_by_name(response.cursors);
+  sort_lists(response);
   if (!response.shadow_source.empty() || has_replicated_cursor(response.cursors)) may_need_protection = true;
   info.response = response;
   info.at_ms = at;
@@ -400,15 +398,15 @@ void TopicResponses::unpack(const ReportedTopic& entry) {
   internal = entry.internal.response.unpack(internal_);
   info = entry.info.response.unpack(info_);
   restored = entry.restored.unpack(restored_);
+  is_info_older = is_newer(entry.internal.at_ms, entry.info.at_ms);
 }
 
-model::Ledgers known_ledgers(const ReportedTopic& entry, const TopicResponses& responses, model::Loaded loaded) {
+model::Ledgers known_ledgers(const TopicResponses& responses, model::Loaded loaded) {
   const auto* info = responses.info;
   const auto* internal = responses.internal;
   // For an unloaded topic, take the ledgers from internal-info, unless internalStats is newer and may list more
   // ledgers.
-  const bool unloaded_since =
-      loaded == model::Loaded::kNo && info != nullptr && !is_newer(entry.internal.at_ms, entry.info.at_ms);
+  const bool unloaded_since = loaded == model::Loaded::kNo && info != nullptr && !responses.is_info_older;
   if (internal == nullptr || unloaded_since) {
     if (info == nullptr) return {};
     std::vector<model::Ledger> ledgers = info->ledgers;

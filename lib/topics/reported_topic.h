@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/name_lookup.h"
 #include "base/time.h"
 #include "model/compact/optional_int64.h"
 #include "model/compact/packed.h"
@@ -305,6 +306,7 @@ class TopicResponses {
   const pulsar::InternalStats* internal = nullptr;
   const pulsar::InternalInfo* info = nullptr;
   const RestoredTopic* restored = nullptr;
+  bool is_info_older = false;  // `internal` was read after `info`
 
  private:
   pulsar::BrokerStatsTopic broker_stats_;
@@ -313,6 +315,16 @@ class TopicResponses {
   pulsar::InternalInfo info_;
   RestoredTopic restored_;
 };
+
+// Sorts the subscriptions, or the ledgers and cursors, of a response. TopicResponses requires that order.
+void sort_lists(auto& response) {
+  if constexpr (requires { response.subscriptions; }) {
+    sort_by_name(response.subscriptions);
+  } else {
+    std::ranges::sort(response.ledgers, {}, &model::Ledger::id);
+    sort_by_name(response.cursors);
+  }
+}
 
 // Replaces the ledgers that all cursors of an internalStats or internal-info response have passed by their totals.
 template <class Response>
@@ -328,6 +340,6 @@ void omit_old_ledgers(Response& response) {
 }
 
 // Determines a topic's ledgers from its newest cached responses, including the size of the last ledger if known.
-model::Ledgers known_ledgers(const ReportedTopic& entry, const TopicResponses& responses, model::Loaded loaded);
+model::Ledgers known_ledgers(const TopicResponses& responses, model::Loaded loaded);
 
 }  // namespace tidemark::topics

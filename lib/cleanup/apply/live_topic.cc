@@ -27,23 +27,19 @@ Result<pulsar::InternalStats> read_internal_stats(AdminApi& api, const std::stri
   }
 }
 
-// Merges the responses of one partition. `internal` and `stats` are null if only the metadata has been read.
-std::shared_ptr<const model::TopicView> merge_partition_responses(
-    const std::string& name, const std::string& shadow_source, const model::CursorNames& cursor_names,
-    const pulsar::InternalInfo& stored, const pulsar::InternalStats* internal, const pulsar::TopicStats* stats) {
-  topics::AssembleContext context;
-  context.now = SystemClock{}.now();
-  context.cursor_names = cursor_names;
-  const auto parts = model::parse_topic(name).value();
-  topics::TopicRecord entry;
-  entry.name = name;
-  entry.ns = std::string(parts.ns);
-  entry.system = model::is_system_topic(parts);
-  entry.mutable_rare().parent_shadow_source = shadow_source;
-  entry.ingest_info(stored, context.now - 1);  // backdate the metadata, so that the statistics override it
-  if (internal != nullptr) entry.ingest_internal_stats(*internal, context.now);
-  if (stats != nullptr) entry.ingest_stats(*stats, context.now);
-  return topics::assemble(entry, context);
+// Merges the responses of one partition. `internal` and `stats` are empty if only the metadata has been read.
+std::shared_ptr<const model::TopicView> merge_partition_responses(const std::string& name,
+                                                                  const std::string& shadow_source,
+                                                                  const model::CursorNames& cursor_names,
+                                                                  const pulsar::InternalInfo& stored,
+                                                                  std::optional<pulsar::InternalStats> internal = {},
+                                                                  std::optional<pulsar::TopicStats> stats = {}) {
+  topics::FreshTopic topic{.name = name,
+                           .parent_shadow_source = shadow_source,
+                           .info = stored,
+                           .internal = std::move(internal),
+                           .stats = std::move(stats)};
+  return topics::assemble(std::move(topic), {.now = SystemClock{}.now(), .cursor_names = cursor_names});
 }
 
 // Reads one segment of a scalable topic, and adds its broker to `owners`. If the segment is a migrated persistent
@@ -51,22 +47,20 @@ std::shared_ptr<const model::TopicView> merge_partition_responses(
 Result<std::shared_ptr<const model::TopicView>> read_segment(AdminApi& api, const std::string& topic,
                                                              const pulsar::Segment& segment,
                                                              std::set<std::string>& owners) {
-  topics::AssembleContext context;
-  context.now = SystemClock{}.now();
-  topics::TopicRecord entry;
+  const TimeMs now = SystemClock{}.now();
   const auto decode = [&](std::string_view body) {
     owners.insert(pulsar::decode_owner_broker(body));
     return pulsar::decode_broker_stats_topic("segment", body);
   };
   auto summary = api.read(pulsar::segment_stats_path(topic, segment.id), decode);
   if (!summary) return summary.error();
-  entry.ingest_broker_stats(std::move(*summary), {}, context.now);
+  topics::FreshTopic responses{.broker_stats = std::move(*summary)};
   if (!segment.legacy_topic.empty()) {
     auto stats = api.read(pulsar::stats_path(segment.legacy_topic), pulsar::decode_topic_stats);
     if (!stats) return stats.error();
-    entry.ingest_stats(std::move(*stats), context.now);
+    responses.stats = std::move(*stats);
   }
-  return topics::assemble(entry, context);
+  return topics::assemble(std::move(responses), {.now = now});
 }
 
 // Sets `flow_ms` on the cursors of a scalable topic: the time when a consumer last requested messages. Only the
@@ -138,8 +132,7 @@ LiveTopic LiveTopic::of_partition(ClusterReader& cluster, const std::string& nam
 void LiveTopic::add_partition(const std::string& name, pulsar::InternalInfo stored) {
   Partition& partition = partitions_[name];
   partition.stored = std::move(stored);
-  partition.view = merge_partition_responses(name, shadow_source_, policies_.defaults.cursor_names, partition.stored,
-                                             nullptr, nullptr);
+  partition.view = merge_partition_responses(name, shadow_source_, policies_.defaults.cursor_names, partition.stored);
   marks_.add(*partition.view);
 }
 
@@ -239,8 +232,8 @@ Result<void> LiveTopic::sample(const std::string& name) {
   AdminApi& api = cluster_->api();
   const Result<pulsar::InternalStats> internal = read_internal_stats(api, name);
   if (!internal) return internal.error();
-  const std::shared_ptr<const model::TopicView> positions = merge_partition_responses(
-      name, shadow_source_, policies_.defaults.cursor_names, partition.stored, &*internal, nullptr);
+  const std::shared_ptr<const model::TopicView> positions =
+      merge_partition_responses(name, shadow_source_, policies_.defaults.cursor_names, partition.stored, *internal);
   model::Position from = internal->last_confirmed.value_or(model::Position{});
   for (const model::CursorView& cursor : positions->cursors) {
     if (subscriptions_.contains(cursor.name)) from = std::min(from, cursor.mark_delete.value_or(from));
@@ -268,7 +261,7 @@ Result<void> LiveTopic::refresh_cursors(const std::string& name) {
   if (!stats) return stats.error();
   Partition& partition = partitions_.at(name);
   partition.view = merge_partition_responses(name, shadow_source_, policies_.defaults.cursor_names, partition.stored,
-                                             &*internal, &*stats);
+                                             *internal, *stats);
   marks_.add(*partition.view);
   if (partition.sample) plan::add_counted_delayed_messages(*partition.view, *partition.sample);
   return {};

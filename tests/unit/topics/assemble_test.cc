@@ -51,6 +51,25 @@ void ingest_all(TopicRecord& entry, TimeMs now) {
 
 }  // namespace
 
+TEST_CASE("fresh statistics overrule the metadata that was read before them") {
+  topics::FreshTopic topic{
+      .name = kOrders,
+      .info = pulsar::decode_internal_info(internal_info_json(/*cursor_ledger=*/-1, "deleted")).value()};
+  const auto stored = topics::assemble(topic, {.now = kStart});
+  CHECK(stored->ns == "acme/shop");
+  CHECK(stored->loaded == Loaded::kNo);
+  REQUIRE(stored->cursors.size() == 1);
+  CHECK(stored->cursors[0].name == "deleted");
+
+  topic.internal = pulsar::decode_internal_stats(internal_stats_json("7:19")).value();
+  if (GENERATE(false, true)) topic.stats = pulsar::decode_topic_stats(stats_of({.name = "sub"})).value();
+  const auto live = topics::assemble(topic, {.now = kStart});
+  CHECK(live->loaded == Loaded::kYes);
+  REQUIRE(live->cursors.size() == 1);
+  CHECK(live->cursors[0].name == "sub");
+  CHECK(live->cursors[0].kind == model::CursorKind::kSubscription);  // not a reader, although the metadata lacks it
+}
+
 TEST_CASE("a record reports its largest change once") {
   using topics::Change;
   TopicRecord entry = orders();

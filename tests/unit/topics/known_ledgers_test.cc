@@ -14,11 +14,10 @@ TEST_CASE("close times are merged into a very long ledger list") {
     internal.ledgers.push_back({.id = id, .entries = 10, .bytes = 100});
     info.ledgers.push_back({.id = id, .entries = 10, .bytes = 100, .closed_ms = 1000 + id});
   }
-  const topics::TopicRecord entry;
-  topics::TopicResponses responses(entry);
+  topics::TopicResponses responses;
   responses.internal = &internal;
   responses.info = &info;
-  const auto ledgers = topics::known_ledgers(entry, responses, model::Loaded::kYes);
+  const auto ledgers = topics::known_ledgers(responses, model::Loaded::kYes);
   CHECK(ledgers.list()[kCount - 2].closed_ms == 1000 + kCount - 2);
 }
 
@@ -33,7 +32,7 @@ TEST_CASE("ledgers that a broker lists out of order get their close times") {
   topics::TopicRecord entry;
   entry.ingest_internal_stats(internal, 1);
   entry.ingest_info(info, 1);
-  const auto ledgers = topics::known_ledgers(entry, topics::TopicResponses(entry), model::Loaded::kYes);
+  const auto ledgers = topics::known_ledgers(topics::TopicResponses(entry), model::Loaded::kYes);
   CHECK(ledgers.find(6)->closed_ms == 6000);
   CHECK(!ledgers.find(8)->closed_ms);
 }

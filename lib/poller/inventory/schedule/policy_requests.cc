@@ -15,7 +15,7 @@ namespace {
 // counts too, because the next load closes it.
 bool has_closed_ledgers(const topics::TopicRecord& entry, bool loaded) {
   if (loaded) return entry.internal.response.unpack().ledgers.size() > 1;
-  const auto ledgers = topics::known_ledgers(entry, topics::TopicResponses(entry), model::Loaded::kNo);
+  const auto ledgers = topics::known_ledgers(topics::TopicResponses(entry), model::Loaded::kNo);
   return std::ranges::any_of(ledgers.list(), [](const auto& ledger) { return ledger.bytes > 0; });
 }
 
@@ -69,7 +69,7 @@ std::vector<std::string> consumerless_cursors(const topics::TopicRecord& entry, 
 // the close time of that message's ledger is unknown or too recent. `now` is on the broker's clock.
 bool needs_backlog_age(const topics::TopicRecord& entry, TimeMs now, const Options& options) {
   const topics::TopicResponses responses(entry);
-  const auto ledgers = topics::known_ledgers(entry, responses, model::Loaded::kYes);
+  const auto ledgers = topics::known_ledgers(responses, model::Loaded::kYes);
   return std::ranges::any_of(responses.stats->subscriptions, [&](const auto& item) {
     const auto* cursor = find_named(responses.internal->cursors, item.name);
     if (!item.durable || item.earliest_publish_ms || cursor == nullptr || !cursor->mark_delete) return false;
