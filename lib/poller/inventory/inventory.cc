@@ -227,18 +227,32 @@ void Inventory::restore_topics_if(
     const std::function<bool(const std::string& topic, const topics::PackedHistory&)>& is_wanted) {
   const topics::TopicTable::HistoryByTopic& unmonitored = table_.unmonitored();
   history::Topic unpacked;
+  const auto summarize = [&](const std::string& topic, const topics::PackedHistory& packed) {
+    history::unpack(packed, unpacked);
+    return summarize_history(topic, unpacked);
+  };
+  // The memory limit may be lower than before, so the topics with findings come first.
+  std::vector<std::string_view> healthy;
   for (auto next = unmonitored.begin(); next != unmonitored.end();) {
     const auto& [topic, packed] = *next;
     ++next;  // a topic leaves the map when it gets a record
     if (!is_wanted(topic, packed)) continue;
-    history::unpack(packed, unpacked);
-    topics::RestoredTopic restored = summarize_history(topic, unpacked);
+    topics::RestoredTopic restored = summarize(topic, packed);
     if (model::is_scalable(restored.name)) {
       state_.scalable.restore(std::move(restored));
-    } else {
+    } else if (restored.cursors_with_finding > 0) {
       state_.topics.restore(std::move(restored));
+    } else {
+      healthy.push_back(topic);
     }
   }
+  // Even a full cache takes every name, so charge those before the subscriptions use up the room.
+  std::vector<const topics::TopicRecord*> named;
+  for (const std::string_view topic : healthy) {
+    if (const auto* record = state_.topics.find_or_add_topic(std::string(topic), TopicCache::Source::kSavedState))
+      named.push_back(record);
+  }
+  for (const topics::TopicRecord* record : named) state_.topics.restore(summarize(record->name, record->history));
 }
 
 void Inventory::restore_bookie(model::BookieView saved) {

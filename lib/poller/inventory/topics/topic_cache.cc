@@ -292,7 +292,9 @@ void TopicCache::restore(topics::RestoredTopic topic) {
   if (entry == nullptr) return;
   const topics::TopicSize size{.objects = count_objects(*entry, topic.cursors, std::identity{}),
                                .possible_findings = topic.cursors_with_finding};
-  if (!resize(*entry, size, topic.cursors.size(), Source::kSavedState)) return;
+  // A healthy topic counts as new, so that it leaves room for the responses and new subscriptions of the leaks.
+  const Source source = topic.cursors_with_finding > 0 ? Source::kSavedState : Source::kOther;
+  if (!resize(*entry, size, topic.cursors.size(), source)) return;
   entry->epoch = topic.epoch;
   entry->has_delayed_messages = topic.has_delayed_messages;
   topic.name.clear();  // avoids keeping a second copy of the name

@@ -311,7 +311,7 @@ TEST_CASE("a saved topic that does not fit in the cache is kept as untracked, so
   CHECK(poll->untracked.subscriptions == 1);
 }
 
-TEST_CASE("saved topics may use the room that is kept for monitored topics") {
+TEST_CASE("saved topics with findings may use the room that is kept for monitored topics") {
   constexpr int kTopics = 100;
   auto small = options();
   small.memory = budget_for(kTopics, kTopicWithLeak);
@@ -325,6 +325,30 @@ TEST_CASE("saved topics may use the room that is kept for monitored topics") {
   REQUIRE(inventory.table.unmonitored().empty());
   inventory.begin_poll(kStart + kMinute);
   CHECK(testing::end_poll(inventory)->untracked.subscriptions == 0);
+}
+
+TEST_CASE("after a restart with less memory, a known leak wins over healthy topics, and can grow") {
+  constexpr int kHealthy = 200;
+  auto small = options();
+  small.memory = budget_for(kHealthy / 2, {.objects = 2});
+  testing::Inventory inventory(small);
+  for (int i = 0; i < kHealthy; ++i)
+    add_saved_topic(inventory.table,
+                    {.name = fmt::format("{}-{}", kOrders, i), .seen_ms = kStart, .cursors = {"live"}});
+  const std::string leaking = "persistent://acme/shop/zz";  // the last in name order
+  add_saved_topic(inventory.table,
+                  {.name = leaking, .seen_ms = kStart, .cursors = {"gone"}, .cursors_with_finding = 1});
+  inventory.restore_topics();
+  CHECK_FALSE(inventory.table.find(leaking)->is_oversized());
+
+  inventory.begin_poll(kStart + kMinute);
+  feed_broker_stats(inventory, kStart + kMinute,
+                    broker_stats_of({{leaking, {{.name = "gone"}, {.name = "gone-too"}}}}));
+  const auto poll = testing::end_poll(inventory);
+  CHECK(poll->topics.size() == kHealthy + 1);
+  CHECK(poll->untracked.subscriptions > 0);
+  CHECK_FALSE(find(*poll, leaking)->has_untracked_cursors());
+  CHECK(find(*poll, leaking)->cursors.size() == 2);
 }
 
 TEST_CASE("a list of tenants is rejected if the memory limit cannot hold that many tenants") {
