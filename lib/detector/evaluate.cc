@@ -53,7 +53,7 @@ void omit_state_details(results::Topic& topic, std::vector<model::Finding>& find
 // Evaluates the topics of one poll in name order, and adds them to the evaluation.
 class AllTopicsEvaluator {
  public:
-  AllTopicsEvaluator(const model::Snapshot& snapshot, history::TopicSource& topics, history::History& history,
+  AllTopicsEvaluator(const model::Snapshot& snapshot, topics::TopicSource& topics, history::History& history,
                      const Patterns& patterns, const Thresholds& thresholds, const EvaluateOptions& options,
                      results::Evaluation& out)
       : topics_(topics),
@@ -68,8 +68,8 @@ class AllTopicsEvaluator {
   results::Growth run() && {
     for (std::size_t i = 0; i < topics_.size(); ++i) {
       prefetch_after(i);
-      history::TopicRecord& record = topics_.record(i);
-      if (healthy_.try_carry_over(record)) {
+      topics::TopicRecord& record = topics_.record(i);
+      if (healthy_.try_carry_over(record, record.take_change())) {
         builder_.add(record.result);
         ++out_.carried_topics;
         continue;
@@ -91,8 +91,7 @@ class AllTopicsEvaluator {
   }
 
   // Evaluates `view_`, and stores the history and the verdicts in `record`.
-  void evaluate(history::TopicRecord& record) {
-    record.changed = record.has_new_traffic = false;
+  void evaluate(topics::TopicRecord& record) {
     record.carry_over = {};
     const history::History::OpenTopic unpacked = updater_.observe(record, view_);
     // The history now has the consumers' identities, so the result need not store them again.
@@ -116,10 +115,10 @@ class AllTopicsEvaluator {
 
     if (!has_new_samples && !has_findings)
       record.carry_over = healthy_.prepare(view_, evaluator_.result(), unpacked.topic);
-    // The verdicts of a healthy topic have all that is current about its cursors. They point into `view_.cursors`.
-    if (record.carry_over.is_healthy) view_.cursors.swap(omitted_cursors_);
-    record.result = builder_.add(evaluator_.result(), std::move(view_));
-    if (record.carry_over.is_healthy) view_.cursors.swap(omitted_cursors_);
+    // The verdicts of a healthy topic have all that is current about its cursors.
+    using results::StoredView;
+    const StoredView stored = record.carry_over.is_healthy ? StoredView::kWithoutCursors : StoredView::kWhole;
+    record.result = builder_.add(evaluator_.result(), std::move(view_), stored);
   }
 
   // Lets the forecast record samples of `view_`. Returns whether it did.
@@ -129,7 +128,7 @@ class AllTopicsEvaluator {
     return context_.store.add_call_count() != samples_before;
   }
 
-  history::TopicSource& topics_;
+  topics::TopicSource& topics_;
   results::Evaluation& out_;
   bool omits_state_details_;
   UpdateContext context_;
@@ -139,8 +138,7 @@ class AllTopicsEvaluator {
   TopicEvaluator evaluator_;
   HealthyTopics healthy_;
   results::Builder builder_;
-  model::TopicView view_;                           // of the current topic
-  std::vector<model::CursorView> omitted_cursors_;  // empty between topics
+  model::TopicView view_;  // of the current topic
 };
 
 void add_deleted_topics(const model::Snapshot& snapshot, history::History& history, results::Evaluation& evaluation) {
@@ -205,7 +203,7 @@ void sort_by_severity(std::vector<model::Finding>& findings) {
 
 }  // namespace
 
-results::Evaluation evaluate(const model::Snapshot& snapshot, history::TopicSource& topics, history::History& history,
+results::Evaluation evaluate(const model::Snapshot& snapshot, topics::TopicSource& topics, history::History& history,
                              const Patterns& patterns, const Thresholds& thresholds, const EvaluateOptions& options) {
   results::Evaluation evaluation;
   evaluation.at_ms = snapshot.at_ms;

@@ -99,7 +99,8 @@ DescribedSelection select_for_page(const monitor::PollResult& poll, const result
       return one.kind == model::CursorKind::kSubscription && ticks.contains(one, removable);
     });
   }
-  if (!filter.search.empty() || !filter.states.empty() || filter.has_unknown_owner) return select_matches(poll, filter);
+  if (!filter.search.empty() || !filter.states.empty() || filter.has_owner.has_value())
+    return select_matches(poll, filter);
   return select_by_options(poll, filter);
 }
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "base/wrapping_add.h"
 #include "history/cursor/source.h"
-#include "history/wrapping_add.h"
 
 namespace tidemark::cleanup {
 namespace {
@@ -20,8 +20,8 @@ OptionalTime last_use_by_client(const history::CursorHistory& cursor) {
 
 RecordedActivity::RecordedActivity(history::History& history) : poll_ms_(history.clock().at_ms.value_or(0)) {
   history::Topic topic;
-  history.for_each_packed([&](std::string_view partition, const history::PackedHistory& packed) {
-    packed.unpack(topic);
+  history.for_each_packed([&](std::string_view partition, const topics::PackedHistory& packed) {
+    history::unpack(packed, topic);
     UseBySubscription& uses = by_partition_[std::string(partition)];
     for (const auto& [name, cursor] : topic.cursors) {
       const OptionalTime used_ms = last_use_by_client(cursor) + history.clock().ahead;
@@ -33,7 +33,7 @@ RecordedActivity::RecordedActivity(history::History& history) : poll_ms_(history
 }
 
 void RecordedActivity::add(const RecordedActivity& other) {
-  poll_ms_ = history::wrapping_add(poll_ms_, 1, other.poll_ms_);
+  poll_ms_ = wrapping_add(poll_ms_, 1, other.poll_ms_);
   for (const auto& [partition, uses] : other.by_partition_) {
     for (const auto& [subscription, use] : uses) {
       Use& known = by_partition_[partition][subscription];

@@ -6,6 +6,7 @@
 
 #include "base/log.h"
 #include "base/text/escape.h"
+#include "history/state/packed_history.h"
 #include "poller/inventory/ledger_audit.h"
 #include "poller/inventory/snapshot_builder.h"
 #include "pulsar/broker_stats_reader.h"
@@ -140,12 +141,8 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
 Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
   const auto record = [&](const pulsar::PartitionedMetadata& metadata) {
     state.topic_list_check.ingest_topic_partition_count(route.ns, route.topic, metadata.partitions, state.now);
-    for (auto* entry : state.topics.find_topic_and_partitions(route.topic)) {
-      // Skip the write if the value is unchanged, because mutable_rare() would allocate memory for every partition.
-      if (entry->rare().parent_shadow_source.unpack() == metadata.shadow_source) continue;
-      entry->mutable_rare().parent_shadow_source = metadata.shadow_source;
-      entry->changed = entry->may_need_protection = true;
-    }
+    for (auto* entry : state.topics.find_topic_and_partitions(route.topic))
+      entry->set_parent_shadow_source(metadata.shadow_source);
   };
   // After any HTTP response, wait a day before requesting this partition count again. If there was no response, retry
   // in the next poll.
@@ -192,8 +189,8 @@ void compare_topic_lists(ClusterState& state) {
 }
 
 // Returns what stands in for a topic's responses until it has been read again.
-RestoredTopic summarize_history(const std::string& name, const history::Topic& topic) {
-  RestoredTopic restored;
+topics::RestoredTopic summarize_history(const std::string& name, const history::Topic& topic) {
+  topics::RestoredTopic restored;
   restored.name = name;
   restored.seen_ms = topic.topic_level.seen_ms;
   restored.epoch = topic.topic_level.epoch();
@@ -211,7 +208,7 @@ RestoredTopic summarize_history(const std::string& name, const history::Topic& t
 
 }  // namespace
 
-Inventory::Inventory(Options options, history::TopicTable& table) : table_(table), state_(std::move(options), table) {
+Inventory::Inventory(Options options, topics::TopicTable& table) : table_(table), state_(std::move(options), table) {
   if (!state_.options.replay) scheduler_.emplace(state_);
 }
 
@@ -221,27 +218,41 @@ void Inventory::restore_topics() {
   for (const auto& [topic, packed] : table_.unmonitored()) newest_ms = later_of(newest_ms, packed.seen_ms());
   // A topic that was missing from only the last polls may still exist.
   const Duration max_age = 2 * options().interval;
-  restore_topics_if([&](const std::string& /*topic*/, const history::PackedHistory& packed) {
+  restore_topics_if([&](const std::string& /*topic*/, const topics::PackedHistory& packed) {
     return is_at_or_before(newest_ms, packed.seen_ms() + max_age.count());
   });
 }
 
 void Inventory::restore_topics_if(
-    const std::function<bool(const std::string& topic, const history::PackedHistory&)>& is_wanted) {
-  const history::TopicTable::HistoryByTopic& unmonitored = table_.unmonitored();
+    const std::function<bool(const std::string& topic, const topics::PackedHistory&)>& is_wanted) {
+  const topics::TopicTable::HistoryByTopic& unmonitored = table_.unmonitored();
   history::Topic unpacked;
+  const auto summarize = [&](const std::string& topic, const topics::PackedHistory& packed) {
+    history::unpack(packed, unpacked);
+    return summarize_history(topic, unpacked);
+  };
+  // The memory limit may be lower than before, so the topics with findings come first.
+  std::vector<std::string_view> healthy;
   for (auto next = unmonitored.begin(); next != unmonitored.end();) {
     const auto& [topic, packed] = *next;
     ++next;  // a topic leaves the map when it gets a record
     if (!is_wanted(topic, packed)) continue;
-    packed.unpack(unpacked);
-    RestoredTopic restored = summarize_history(topic, unpacked);
+    topics::RestoredTopic restored = summarize(topic, packed);
     if (model::is_scalable(restored.name)) {
       state_.scalable.restore(std::move(restored));
-    } else {
+    } else if (restored.cursors_with_finding > 0) {
       state_.topics.restore(std::move(restored));
+    } else {
+      healthy.push_back(topic);
     }
   }
+  // Even a full cache takes every name, so charge those before the subscriptions use up the room.
+  std::vector<const topics::TopicRecord*> named;
+  for (const std::string_view topic : healthy) {
+    if (const auto* record = state_.topics.find_or_add_topic(std::string(topic), TopicCache::Source::kSavedState))
+      named.push_back(record);
+  }
+  for (const topics::TopicRecord* record : named) state_.topics.restore(summarize(record->name, record->history));
 }
 
 void Inventory::restore_bookie(model::BookieView saved) {
@@ -275,7 +286,7 @@ void Inventory::reconfigure(const config::Detect& thresholds, const NamespaceSel
   state_.ledger_scan.start_over();
   state_.topology.refresh_soon();
   // The known topics of a namespace that is selected again must not count as deleted until its topic list is read.
-  restore_topics_if([&](const std::string& topic, const history::PackedHistory& /*packed*/) {
+  restore_topics_if([&](const std::string& topic, const topics::PackedHistory& /*packed*/) {
     return !old_filter.matches_topic(topic);
   });
 }
@@ -392,7 +403,7 @@ void Inventory::ingest_listed_topic(const std::string& topic) {
   };
   if (entry != nullptr || !options().filter.only_topics.empty() || is_events())
     state_.namespace_loads.on_topic_listed(topic);
-  if (entry != nullptr && !std::exchange(entry->listed_ms, state_.now)) entry->changed = true;
+  if (entry != nullptr) entry->mark_listed(state_.now);
 }
 
 void Inventory::end_topic_list(const model::Exchange& exchange, const pulsar::Route& route, bool valid) {

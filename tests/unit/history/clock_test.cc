@@ -73,10 +73,10 @@ TEST_CASE("all stored timestamps are shifted when the local clock jumps forward"
   CHECK(set.take_clock_shift() == Duration{kBehind});
   CHECK(set.take_clock_shift() == Duration{0});
   int topics = 0;
-  right.for_each_packed([&](std::string_view name, const history::PackedHistory& topic) {
+  right.for_each_packed([&](std::string_view name, const topics::PackedHistory& topic) {
     ++topics;
     history::Topic expected;
-    topic.unpack(expected);
+    history::unpack(topic, expected);
     const auto other = set.unpack_topic(name);
     REQUIRE(other.has_value());
     CHECK(other->topic_level.seen_ms == expected.topic_level.seen_ms);

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "history/state/packed_history.h"
 #include "history/topic/topic.h"
 #include "poller/inventory/inventory.h"
 #include "support/catch.h"
@@ -90,7 +91,7 @@ inline std::set<std::string> inspected_topics(inventory::Inventory& inventory) {
 
 // Puts the history of a topic into `table`, as loading a state file does. Inventory::restore_topics() turns it back
 // into `saved`, except for `has_size` and `has_delayed_messages`. The cursor names must be sorted.
-inline void add_saved_topic(history::TopicTable& table, const history::RestoredTopic& saved) {
+inline void add_saved_topic(topics::TopicTable& table, const topics::RestoredTopic& saved) {
   model::TopicView view;
   view.loaded = model::Loaded::kYes;
   view.broker_stats_at_ms = view.internal_stats_at_ms = saved.seen_ms;
@@ -109,7 +110,7 @@ inline void add_saved_topic(history::TopicTable& table, const history::RestoredT
     if (has_finding) cursor.verdict.state = model::State::kAbandoned;
     topic.cursors.emplace_back(name, std::move(cursor));
   }
-  table.unmonitored().emplace(saved.name, history::PackedHistory(topic));
+  table.unmonitored().emplace(saved.name, history::pack(topic));
 }
 
 inline const model::TopicView* find(const Poll& snapshot, const std::string& name) {

@@ -1,5 +1,6 @@
 // Tests when broker stats prove that a topic is unloaded, and the capacity limit of the topic cache.
 
+#include "history/state/packed_history.h"
 #include "model/policies.h"
 #include "unit/poller/inventory/polling.h"
 
@@ -106,14 +107,14 @@ TEST_CASE("a lowered threshold shortens the wait for the next inspection, and an
 }
 
 // Returns the smallest memory budget that takes on `topics` topics of the given size.
-static inventory::MemoryBudget budget_for(std::size_t topics, const inventory::TopicSize& size) {
+static inventory::MemoryBudget budget_for(std::size_t topics, const topics::TopicSize& size) {
   const std::size_t needed = topics * inventory::MemoryBudget::estimate_topic_bytes(kOrders, size);
   std::size_t bytes = 0;
   while (inventory::MemoryBudget(bytes, /*clusters=*/1).max_bytes_for_new_topics() < needed) bytes += 64;
   return {bytes, /*clusters=*/1};
 }
 
-constexpr inventory::TopicSize kTopicWithLeak{.objects = 2, .possible_findings = 1};
+constexpr topics::TopicSize kTopicWithLeak{.objects = 2, .possible_findings = 1};
 
 TEST_CASE("a full cache keeps its topics and counts the rejected ones") {
   auto small = options();
@@ -310,7 +311,7 @@ TEST_CASE("a saved topic that does not fit in the cache is kept as untracked, so
   CHECK(poll->untracked.subscriptions == 1);
 }
 
-TEST_CASE("saved topics may use the room that is kept for monitored topics") {
+TEST_CASE("saved topics with findings may use the room that is kept for monitored topics") {
   constexpr int kTopics = 100;
   auto small = options();
   small.memory = budget_for(kTopics, kTopicWithLeak);
@@ -324,6 +325,30 @@ TEST_CASE("saved topics may use the room that is kept for monitored topics") {
   REQUIRE(inventory.table.unmonitored().empty());
   inventory.begin_poll(kStart + kMinute);
   CHECK(testing::end_poll(inventory)->untracked.subscriptions == 0);
+}
+
+TEST_CASE("after a restart with less memory, a known leak wins over healthy topics, and can grow") {
+  constexpr int kHealthy = 200;
+  auto small = options();
+  small.memory = budget_for(kHealthy / 2, {.objects = 2});
+  testing::Inventory inventory(small);
+  for (int i = 0; i < kHealthy; ++i)
+    add_saved_topic(inventory.table,
+                    {.name = fmt::format("{}-{}", kOrders, i), .seen_ms = kStart, .cursors = {"live"}});
+  const std::string leaking = "persistent://acme/shop/zz";  // the last in name order
+  add_saved_topic(inventory.table,
+                  {.name = leaking, .seen_ms = kStart, .cursors = {"gone"}, .cursors_with_finding = 1});
+  inventory.restore_topics();
+  CHECK_FALSE(inventory.table.find(leaking)->is_oversized());
+
+  inventory.begin_poll(kStart + kMinute);
+  feed_broker_stats(inventory, kStart + kMinute,
+                    broker_stats_of({{leaking, {{.name = "gone"}, {.name = "gone-too"}}}}));
+  const auto poll = testing::end_poll(inventory);
+  CHECK(poll->topics.size() == kHealthy + 1);
+  CHECK(poll->untracked.subscriptions > 0);
+  CHECK_FALSE(find(*poll, leaking)->has_untracked_cursors());
+  CHECK(find(*poll, leaking)->cursors.size() == 2);
 }
 
 TEST_CASE("a list of tenants is rejected if the memory limit cannot hold that many tenants") {
@@ -422,7 +447,7 @@ const std::string kScalable = "topic://acme/shop/events";
 struct CacheWithScalableTopic {
   inventory::Options configured = options();
   inventory::Topology topology{configured};
-  history::TopicTable table;
+  topics::TopicTable table;
   inventory::TopicCache cache{configured, topology, table};
   const std::vector<std::string_view> scalable_names{std::string_view(kScalable)};
 
@@ -437,7 +462,7 @@ struct CacheWithScalableTopic {
 
 TEST_CASE("a scalable topic has a record that find() and evict() ignore") {
   CacheWithScalableTopic fixture;
-  const history::TopicRecord* record = fixture.table.find(kScalable);
+  const topics::TopicRecord* record = fixture.table.find(kScalable);
   REQUIRE(record != nullptr);
   CHECK(fixture.cache.find(kScalable) == nullptr);
   CHECK(fixture.cache.find_or_add_topic(kScalable) == nullptr);
@@ -460,7 +485,7 @@ TEST_CASE("a scalable topic keeps its history when it disappears and returns") {
   history::Topic topic;
   topic.topic_level.seen_ms = kStart;
   topic.cursors.emplace_back("sub", history::CursorHistory{});
-  const history::PackedHistory packed(topic);
+  const topics::PackedHistory packed = history::pack(topic);
   fixture.table.find(kScalable)->history = packed;
 
   CHECK(fixture.cache.set_scalable_topics({}).empty());

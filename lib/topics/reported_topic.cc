@@ -1,4 +1,4 @@
-#include "history/record/reported_topic.h"
+#include "topics/reported_topic.h"
 
 #include <algorithm>
 #include <cassert>
@@ -8,11 +8,11 @@
 #include <utility>
 
 #include "base/name_lookup.h"
-#include "history/topic/growth.h"
-#include "history/topic/in_flight.h"
 #include "model/names.h"
+#include "topics/in_flight.h"
+#include "topics/storage_growth.h"
 
-namespace tidemark::history {
+namespace tidemark::topics {
 namespace {
 
 // For this long after a subscription is deleted, a drop in the topic's size triggers an internalStats request, to see
@@ -189,7 +189,7 @@ void ReportedTopic::store_traffic(const pulsar::BrokerStatsTopic& response) {
   constexpr double kMaxRate = std::numeric_limits<float>::max();
   rate_in = static_cast<float>(std::clamp(response.rate_in, 0.0, kMaxRate));
   rate_out = static_cast<float>(std::min(dispatched, kMaxRate));
-  backlog_seconds = history::backlog_seconds(
+  backlog_seconds = topics::backlog_seconds(
       {response.rate_in, response.messages_in, response.bytes_in, response.backlog_bytes}, most_entries);
   backlog_bytes = std::max<std::int64_t>(0, response.backlog_bytes);
   storage_bytes = std::max<std::int64_t>(0, response.storage_bytes);
@@ -200,7 +200,7 @@ void ReportedTopic::store_traffic(const pulsar::BrokerStatsTopic& response) {
 bool ReportedTopic::ingest_broker_stats(pulsar::BrokerStatsTopic response, const std::string& broker, TimeMs at,
                                         Duration age, std::string_view json, const model::MetadataKeys& metadata_keys) {
   bool inspect = false;
-  sort_by_name(response.subscriptions);
+  sort_lists(response);
   const auto is_listed = [&](const auto& cursor) { return find_named(response.subscriptions, cursor) != nullptr; };
   restored.modify([&](RestoredTopic& saved) { std::erase_if(saved.cursors, is_listed); });
   thread_local pulsar::BrokerStatsTopic buffer;  // reused to avoid allocations
@@ -232,23 +232,21 @@ bool ReportedTopic::ingest_broker_stats(pulsar::BrokerStatsTopic response, const
   const bool has_same_consumers = has_same_clients || (before != nullptr && lists_same_consumers(*before, response));
   const bool needs_consumers = must_read_consumers || !has_same_consumers;
   if (needs_consumers && !json.empty()) new_consumers = pulsar::decode_consumers(json, metadata_keys);
-  if (std::exchange(must_read_consumers, false)) changed = true;
+  if (std::exchange(must_read_consumers, false)) change_ = Change::kOther;
   store_traffic(response);
   const bool is_backlog_new = has_same_clients && is_within(kMaxAgeOfNewBacklog, broker_stats.at_ms, at) &&
                               has_only_new_backlog(*before, response);
   update_backlog_floors(before, response, at, is_backlog_new);
   broker_stats_reason = inspection_reason(response, is_backlog_new);
-  unacknowledged_span_seconds = is_backlog_new ? 0 : static_cast<float>(history::unacknowledged_span_seconds(response));
+  unacknowledged_span_seconds = is_backlog_new ? 0 : static_cast<float>(topics::unacknowledged_span_seconds(response));
   // Move the hash of the JSON out of the response before comparing responses. The hash also changes with fields that
   // Tidemark does not use.
   fingerprint = std::exchange(response.fingerprint, {});
   // The same JSON in the next poll would show that the backlog has stayed, so it must be decoded.
   if (is_backlog_new && (response.backlog_bytes > 0 || backlog_seconds > 0)) fingerprint = {};
   response.name.clear();
-  if (broker_stats.response.assign(response)) {
-    has_new_traffic = true;
-    if (!has_same_clients) changed = true;
-  }
+  if (broker_stats.response.assign(response))
+    change_ = std::max(change_, has_same_clients ? Change::kTraffic : Change::kOther);
   confirm_broker_stats(broker, at);
   return inspect;
 }
@@ -260,7 +258,7 @@ void ReportedTopic::confirm_broker_stats(const std::string& broker, TimeMs at) {
   if (owner == broker) return;
   if (!owner.get().empty()) mutable_rare().previous_owner = owner;
   owner = broker;
-  changed = true;
+  change_ = Change::kOther;
 }
 
 void ReportedTopic::schedule_info_for_new_subscriptions(Duration clock_offset) {
@@ -291,8 +289,30 @@ void ReportedTopic::schedule_info_for_new_subscriptions(Duration clock_offset) {
 void ReportedTopic::mark_loaded(const std::string& broker, TimeMs at) {
   mutable_rare().seen_loaded_ms = at;
   if (owner != broker) owner = broker;
-  changed = true;
+  change_ = Change::kOther;
   missing_since_ms = std::nullopt;
+}
+
+void ReportedTopic::mark_unloaded(TimeMs at, Duration max_gap) {
+  if (!missing_since_ms) missing_since_ms = at;
+  RareTopicState& state = mutable_rare();
+  // The topic may have been loaded, consumed and unloaded during a gap, so the history cannot confirm its cursors' ages
+  // until the metadata is read again.
+  if (Duration{at - *later_of(state.missing_ms, missing_since_ms)} > max_gap) state.info_schedule.forced = true;
+  state.missing_ms = at;
+  change_ = Change::kOther;
+}
+
+void ReportedTopic::mark_listed(TimeMs at) {
+  if (!std::exchange(listed_ms, at)) change_ = Change::kOther;
+}
+
+void ReportedTopic::set_parent_shadow_source(const std::string& source) {
+  // Without this check, mutable_rare() would allocate memory for every partition.
+  if (rare().parent_shadow_source.unpack() == source) return;
+  mutable_rare().parent_shadow_source = source;
+  may_need_protection = true;
+  change_ = Change::kOther;
 }
 
 void ReportedTopic::reuse_backlog_ages(pulsar::TopicStats& response, TimeMs at) {
@@ -313,7 +333,7 @@ void ReportedTopic::reuse_backlog_ages(pulsar::TopicStats& response, TimeMs at) 
 }
 
 void ReportedTopic::ingest_stats(pulsar::TopicStats response, TimeMs at) {
-  sort_by_name(response.subscriptions);
+  sort_lists(response);
   reuse_backlog_ages(response, at);
   const auto before = stats.response.unpack();
   if (stats.response && (response.bytes_in < before.bytes_in || response.messages_in < before.messages_in)) {
@@ -325,12 +345,11 @@ void ReportedTopic::ingest_stats(pulsar::TopicStats response, TimeMs at) {
       response.dead_letter_producer || !response.shadow_source.empty() || has_replicated_cursor(response.subscriptions);
   stats.response = response;
   stats.at_ms = at;
-  changed = true;
+  change_ = Change::kOther;
 }
 
 void ReportedTopic::ingest_internal_stats(pulsar::InternalStats response, TimeMs at) {
-  std::ranges::sort(response.ledgers, {}, &model::Ledger::id);
-  sort_by_name(response.cursors);
+  sort_lists(response);
   const auto before = internal.response.unpack();
   if (internal.response && (response.entries_added < before.entries_added || cursors_were_reopened(before, response))) {
     count_topic_load(internal.at_ms, at);
@@ -350,19 +369,18 @@ void ReportedTopic::ingest_internal_stats(pulsar::InternalStats response, TimeMs
   internal.response = response;
   internal.at_ms = at;
   restored.modify([](RestoredTopic& saved) { saved.cursors.clear(); });
-  changed = true;
+  change_ = Change::kOther;
 }
 
 void ReportedTopic::ingest_info(pulsar::InternalInfo response, TimeMs at) {
-  std::ranges::sort(response.ledgers, {}, &model::Ledger::id);
-  sort_by_name(response.cursors);
+  sort_lists(response);
   if (!response.shadow_source.empty() || has_replicated_cursor(response.cursors)) may_need_protection = true;
   info.response = response;
   info.at_ms = at;
   if (response.omitted_ledgers) request_complete_info_when_needed(mutable_rare().info_schedule);
   if (rare_) rare_->not_found_since_ms = rare_->not_found_ms = std::nullopt;
   restored.modify([](RestoredTopic& saved) { saved.cursors.clear(); });
-  changed = true;
+  change_ = Change::kOther;
 }
 
 void ReportedTopic::drop_old_ledgers() {
@@ -371,7 +389,7 @@ void ReportedTopic::drop_old_ledgers() {
     omit_old_ledgers(response);
     if (response.omitted_ledgers) request_complete_info_when_needed(mutable_rare().info_schedule);
   });
-  changed = true;
+  change_ = Change::kOther;
 }
 
 void TopicResponses::unpack(const ReportedTopic& entry) {
@@ -380,15 +398,15 @@ void TopicResponses::unpack(const ReportedTopic& entry) {
   internal = entry.internal.response.unpack(internal_);
   info = entry.info.response.unpack(info_);
   restored = entry.restored.unpack(restored_);
+  is_info_older = is_newer(entry.internal.at_ms, entry.info.at_ms);
 }
 
-model::Ledgers known_ledgers(const ReportedTopic& entry, const TopicResponses& responses, model::Loaded loaded) {
+model::Ledgers known_ledgers(const TopicResponses& responses, model::Loaded loaded) {
   const auto* info = responses.info;
   const auto* internal = responses.internal;
   // For an unloaded topic, take the ledgers from internal-info, unless internalStats is newer and may list more
   // ledgers.
-  const bool unloaded_since =
-      loaded == model::Loaded::kNo && info != nullptr && !is_newer(entry.internal.at_ms, entry.info.at_ms);
+  const bool unloaded_since = loaded == model::Loaded::kNo && info != nullptr && !responses.is_info_older;
   if (internal == nullptr || unloaded_since) {
     if (info == nullptr) return {};
     std::vector<model::Ledger> ledgers = info->ledgers;
@@ -419,4 +437,4 @@ model::Ledgers known_ledgers(const ReportedTopic& entry, const TopicResponses& r
   return model::Ledgers(std::move(ledgers), internal->omitted_ledgers);
 }
 
-}  // namespace tidemark::history
+}  // namespace tidemark::topics

@@ -1,4 +1,4 @@
-#include "history/record/topic_table.h"
+#include "topics/topic_table.h"
 
 #include <algorithm>
 #include <random>
@@ -12,19 +12,13 @@
 namespace topic_table_test {
 
 using tidemark::TimeMs;
-using tidemark::history::PackedHistory;
-using tidemark::history::TopicRecord;
-using tidemark::history::TopicTable;
+using tidemark::topics::PackedHistory;
+using tidemark::topics::TopicRecord;
+using tidemark::topics::TopicTable;
 
 namespace {
 
-// Returns a history with one cursor.
-PackedHistory history_seen_at(TimeMs seen_ms) {
-  tidemark::history::Topic topic;
-  topic.topic_level.seen_ms = seen_ms;
-  topic.cursors.emplace_back("sub", tidemark::history::CursorHistory{});
-  return PackedHistory(topic);
-}
+PackedHistory history_seen_at(TimeMs seen_ms) { return {"opaque bytes", seen_ms, /*cursors=*/1}; }
 
 }  // namespace
 
@@ -52,7 +46,7 @@ TEST_CASE("a record that is erased and added again gets its history back, and no
   TopicTable table;
   TopicRecord& first = table.add("orders");
   first.history = packed;
-  first.changed = false;
+  first.take_change();
   first.carry_over.is_healthy = true;
   table.add("without-history");
 
@@ -61,10 +55,10 @@ TEST_CASE("a record that is erased and added again gets its history back, and no
   CHECK(table.find_history("orders") != nullptr);
   CHECK(table.unmonitored().size() == 1);
 
-  const TopicRecord& second = table.add("orders");
+  TopicRecord& second = table.add("orders");
   CHECK(second.history.seen_ms() == 1000);
   CHECK(second.history.message() == packed.message());
-  CHECK(second.changed);
+  CHECK(second.take_change() == tidemark::topics::Change::kOther);
   CHECK_FALSE(second.carry_over.is_healthy);
   CHECK(table.unmonitored().empty());
 }
