@@ -1,6 +1,7 @@
 #include "base/url.h"
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 #include <boost/url/authority_view.hpp>
 #include <boost/url/encode.hpp>
 #include <boost/url/grammar/ci_string.hpp>
@@ -9,7 +10,6 @@
 #include <boost/url/rfc/unreserved_chars.hpp>
 #include <charconv>
 
-#include "base/replace.h"
 #include "base/tokens.h"
 
 namespace tidemark::urls {
@@ -126,7 +126,7 @@ Result<Url> parse_location(const Origin& server, const std::string& location) {
 std::vector<std::string> split_cluster_url(std::string_view text) {
   if (text.find('@') != std::string_view::npos) return {std::string(text)};
   const std::string scheme(text.substr(0, find_authority(text).first));
-  const std::string list = replace_all(text, ";", ",");
+  const std::string list = boost::replace_all_copy(std::string(text), ";", ",");
   std::string_view rest = list;
   std::vector<std::string> urls{std::string(take_until(rest, ','))};
   while (!rest.empty()) {
@@ -188,7 +188,9 @@ std::string form_encode(std::string_view text) {
   return encoded;
 }
 
-std::string percent_decode(std::string_view text) { return form_decode(replace_all(text, "+", "%2B")); }
+std::string percent_decode(std::string_view text) {
+  return form_decode(boost::replace_all_copy(std::string(text), "+", "%2B"));
+}
 
 std::string form_decode(std::string_view text) {
   if (text.find_first_of("%+") == std::string_view::npos) return std::string(text);

@@ -2,6 +2,7 @@
 #include <yaml-cpp/exceptions.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 #include <initializer_list>
 #include <iterator>
 #include <map>
@@ -10,7 +11,6 @@
 #include <span>
 #include <utility>
 
-#include "base/replace.h"
 #include "base/text.h"
 #include "base/text/escape.h"
 #include "base/text/utf8.h"
@@ -106,7 +106,8 @@ std::optional<std::int64_t> parse_non_negative_count(const std::string& text) {
 
 std::optional<std::int64_t> parse_plan_timestamp(const std::string& text) {
   constexpr TimeMs kYear10000 = 253402300800000;
-  const OptionalTime time = parse_iso8601(replace_all(text, " ", "T"));  // YAML allows a space before the time
+  // YAML allows a space before the time.
+  const OptionalTime time = parse_iso8601(boost::replace_all_copy(text, " ", "T"));
   if (!time || *time < 0 || *time >= kYear10000) return std::nullopt;
   return *time;
 }

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/replace.hpp>
 #include <optional>
 #include <utility>
 #include <vector>
 
-#include "base/replace.h"
 #include "base/syntax.h"
 #include "base/text.h"
 #include "base/tokens.h"
@@ -157,7 +157,9 @@ Route segment_route(Endpoint endpoint, std::string_view names) {
 }
 
 // Compiles an RE2 expression in which NAME stands for one path segment.
-Syntax compile_path_pattern(const std::string& expression) { return Syntax(replace_all(expression, "NAME", "[^/]*")); }
+Syntax compile_path_pattern(const std::string& expression) {
+  return Syntax(boost::replace_all_copy(expression, "NAME", "[^/]*"));
+}
 
 struct PathPattern {
   Syntax syntax;  // matches the path; its first group captures the tenant, namespace or topic for `route`

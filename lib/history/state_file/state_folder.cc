@@ -5,13 +5,13 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include <boost/algorithm/string/replace.hpp>
 #include <boost/crc.hpp>
 #include <cerrno>
 #include <filesystem>
 #include <system_error>
 #include <utility>
 
-#include "base/replace.h"
 #include "base/url.h"
 
 namespace tidemark::state_file {
@@ -65,7 +65,7 @@ StateFolder::StateFolder(StateFolder&& other) noexcept
 std::string StateFolder::state_file_path_in(const std::string& folder, std::string_view cluster) {
   auto name = urls::percent_encode(cluster);
   // Encode '~' too, because it introduces the checksum suffix of a truncated name.
-  name = replace_all(name, "~", "%7E");
+  boost::replace_all(name, "~", "%7E");
   if (name.starts_with('.')) name.replace(0, 1, "%2E");
   if (name.size() > kMaxNameLength) name = name.substr(0, kMaxNameLength) + checksum_suffix(cluster);
   return fmt::format("{}/{}.state", folder, name);

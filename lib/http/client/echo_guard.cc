@@ -1,11 +1,11 @@
 #include "http/client/echo_guard.h"
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 #include <functional>
 #include <memory>
 #include <utility>
 
-#include "base/replace.h"
 #include "base/text/base64.h"
 
 namespace tidemark::http {
@@ -65,7 +65,7 @@ BodySink with_echo_guard(std::string_view authorization, BodySink sink) {
 void mask_secret(std::string_view authorization, std::string& text) {
   const auto secret = extract_secret(authorization);
   if (secret.empty()) return;
-  text = replace_all(text, secret, std::string(secret.size(), '*'));
+  boost::replace_all(text, secret, std::string(secret.size(), '*'));
 }
 
 bool contains_secret(std::string_view authorization, std::string_view text) {

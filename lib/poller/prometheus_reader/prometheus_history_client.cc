@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <chrono>
 #include <utility>
 
-#include "base/replace.h"
 #include "base/small_file.h"
 #include "base/text.h"
 #include "base/text/escape.h"
@@ -115,7 +115,7 @@ std::string PrometheusHistoryClient::url(const Query& request) const { return ba
 Error PrometheusHistoryClient::sanitize_error(const Error& error) const {
   auto text = error.text();
   for (const auto& [name, value] : headers_) {
-    if (!value.empty()) text = replace_all(text, value, "<secret>");
+    if (!value.empty()) boost::replace_all(text, value, "<secret>");
   }
   return {error.code(), formats::escape_for_log(text)};
 }

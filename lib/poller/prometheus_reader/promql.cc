@@ -4,13 +4,13 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 #include <cmath>
 #include <ranges>
 #include <utility>
 
 #include "base/json/sax_reader.h"
 #include "base/lookup.h"
-#include "base/replace.h"
 #include "base/rounded.h"
 #include "base/text.h"
 
@@ -116,7 +116,7 @@ Result<QueryResult> parse_query_result(std::string_view source, std::string_view
 }
 
 std::string promql_string(std::string_view text) {
-  return '"' + replace_all(with_backslashes(text, R"("\)"), "\n", "\\n") + '"';
+  return '"' + boost::replace_all_copy(with_backslashes(text, R"("\)"), "\n", "\\n") + '"';
 }
 
 std::string promql_any_of(const std::set<std::string>& values) {
