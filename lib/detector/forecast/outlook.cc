@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <optional>
 #include <span>
+#include <tuple>
 #include <vector>
 
 #include "base/time.h"
@@ -39,24 +40,22 @@ double comparable_days(const Estimate& estimate) {
   return weighted_days_left(estimate) * (needs_lead ? kMinDoubtfulLead : 1);
 }
 
+// Returns a key that is lowest for the estimate to show. A nightly job nearly always returns, so its absence is assumed
+// only for a page, or if there is no other date.
+auto display_rank(const Estimate& estimate) {
+  const bool pages = estimate.severity == Severity::kCritical;
+  const bool assumes_no_job_returns = estimate.assumption == Assumption::kAllBacklogsGrow;
+  const bool alerts = estimate.severity != Severity::kInfo;
+  return std::tuple(!pages, assumes_no_job_returns, !alerts, comparable_days(estimate));
+}
+
 // Returns the most urgent of the estimates that give a date, or nullptr if none does.
 const Estimate* most_urgent_estimate(std::span<const Estimate> estimates) {
-  const auto earliest = [&](Severity severity, bool assumes_no_job_returns) {
-    const Estimate* found = nullptr;
-    for (const Estimate& one : estimates) {
-      if (!one.gives_date() || one.severity != severity) continue;
-      if ((one.assumption == Assumption::kAllBacklogsGrow) != assumes_no_job_returns) continue;
-      if (found == nullptr || comparable_days(one) < comparable_days(*found)) found = &one;
-    }
-    return found;
-  };
-  // A nightly job nearly always returns, so its absence is assumed only for a page, or if there is no other date.
-  if (const Estimate* page = earliest(Severity::kCritical, false)) return page;
-  if (const Estimate* page = earliest(Severity::kCritical, true)) return page;
-  if (const Estimate* ticket = earliest(Severity::kWarning, false)) return ticket;
-  if (const Estimate* distant = earliest(Severity::kInfo, false)) return distant;
-  if (const Estimate* ticket = earliest(Severity::kWarning, true)) return ticket;
-  return earliest(Severity::kInfo, true);
+  const Estimate* found = nullptr;
+  for (const Estimate& one : estimates) {
+    if (one.gives_date() && (found == nullptr || display_rank(one) < display_rank(*found))) found = &one;
+  }
+  return found;
 }
 
 // Returns a projection with nearly the date of `estimate`, because that names the date's causes, or else `estimate`.
