@@ -14,22 +14,29 @@ namespace tidemark {
 namespace {
 
 Result<std::string> read_uncached(const std::string& path, const std::string& kind) {
-  const auto failure = [&](const std::string& reason) {
-    return Error{Errc::kConfig, path + ": cannot read the " + kind + ": " + reason};
-  };
-  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), "rb"), &std::fclose);
-  if (!file) return failure(std::generic_category().message(errno));
-  std::string text;
-  std::array<char, 4096> block{};
-  while (std::feof(file.get()) == 0) {
-    text.append(block.data(), std::fread(block.data(), 1, block.size(), file.get()));
-    if (std::ferror(file.get()) != 0) return failure(std::generic_category().message(errno));
-    if (text.size() > std::size_t{1} << 20) return failure("it is larger than 1 MiB");
-  }
-  return decode_text_file(std::move(text));
+  Result<std::string> bytes = read_file_bytes(path, std::size_t{1} << 20);
+  if (bytes) return decode_text_file(std::move(*bytes));
+  const std::string reason = bytes.error().code() == Errc::kTooLarge ? "it is larger than 1 MiB" : bytes.error().text();
+  return Error{Errc::kConfig, path + ": cannot read the " + kind + ": " + reason};
 }
 
 }  // namespace
+
+Result<std::string> read_file_bytes(const std::string& path, std::size_t max_bytes) {
+  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), "rb"), &std::fclose);
+  if (!file) return Error{Errc::kIo, std::generic_category().message(errno)};
+  std::string bytes;
+  std::error_code unknown;
+  if (const auto size = std::filesystem::file_size(path, unknown); !unknown && size <= max_bytes) bytes.reserve(size);
+  std::array<char, 4096> block{};
+  while (std::feof(file.get()) == 0) {
+    const std::size_t size = std::fread(block.data(), 1, block.size(), file.get());
+    if (std::ferror(file.get()) != 0) return Error{Errc::kIo, std::generic_category().message(errno)};
+    if (bytes.size() + size > max_bytes) return Error{Errc::kTooLarge, "the file is too large"};
+    bytes.append(block.data(), size);
+  }
+  return bytes;
+}
 
 std::string decode_text_file(std::string bytes) {
   if (bytes.starts_with("\xEF\xBB\xBF")) return bytes.substr(3);

@@ -7,8 +7,6 @@
 #include <yaml-cpp/yaml.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstdio>
 #include <filesystem>
 #include <map>
 #include <memory>
@@ -17,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/small_file.h"
 #include "base/text.h"
 #include "base/text/yaml_merge_key.h"
 #include "config/keys.h"
@@ -294,30 +293,25 @@ std::string find_key_line_and_column(const std::string& text, const std::string&
   }
 }
 
-Error read_error_from_errno(const std::string& path) {
-  const auto why = std::generic_category().message(errno);
-  return {Errc::kIo, fmt::format("{}: cannot read the configuration file: {}", path, why)};
+Error too_large_error(const std::string& name) {
+  return {Errc::kConfig, name + ": configuration file exceeds 1 MiB; check the --config path"};
 }
 
-// Reads a file or pipe. Stops one byte past the size limit so that the caller can detect oversized input.
 Result<std::string> read_file(const std::string& path) {
   std::error_code ignored;
   if (std::filesystem::is_directory(path, ignored)) {
     return Error{Errc::kIo, path + ": is a directory; pass a YAML file to --config"};
   }
-  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), "rb"), &std::fclose);
-  if (!file) return read_error_from_errno(path);
-  std::string text(kMaxFileBytes + 1, '\0');
-  text.resize(std::fread(text.data(), 1, text.size(), file.get()));
-  if (std::ferror(file.get()) != 0) return read_error_from_errno(path);
-  return text;
+  Result<std::string> text = read_file_bytes(path, kMaxFileBytes);
+  if (text) return text;
+  if (text.error().code() == Errc::kTooLarge) return too_large_error(path);
+  return text.error().at(path + ": cannot read the configuration file");
 }
 
 }  // namespace
 
 Result<Settings> load_text(std::string_view text, const std::string& name, ValidationErrors& errors) {
-  if (text.size() > kMaxFileBytes)
-    return Error{Errc::kConfig, name + ": configuration file exceeds 1 MiB; check the --config path"};
+  if (text.size() > kMaxFileBytes) return too_large_error(name);
   return read_yaml(std::string(text), name, errors);
 }
 
