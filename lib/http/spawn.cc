@@ -7,6 +7,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <cassert>
 #include <exception>
 #include <set>
 #include <utility>
@@ -153,6 +154,22 @@ asio::awaitable<bool> Timers::sleep_for(Duration length) {
 void Timers::close() {
   state_->closed = true;
   for (auto* timer : state_->sleeping) timer->cancel();
+}
+
+Gate::Closure Gate::close(const asio::any_io_executor& executor) {
+  assert(!is_closed());
+  auto closure = std::make_shared<asio::steady_timer>(executor, asio::steady_timer::time_point::max());
+  closure_ = closure;
+  return closure;
+}
+
+asio::awaitable<void> Gate::wait_until_open() const {
+  boost::system::error_code cancelled;
+  while (is_closed()) {
+    // Destroying the timer ends the wait, so no shared_ptr may keep the timer alive across the co_await.
+    asio::steady_timer* timer = closure_.lock().get();
+    co_await timer->async_wait(asio::redirect_error(asio::use_awaitable, cancelled));
+  }
 }
 
 asio::awaitable<void> offload(const asio::any_io_executor& worker, std::function<void()> work) {

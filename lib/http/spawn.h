@@ -4,6 +4,7 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <cstddef>
 #include <exception>
 #include <functional>
@@ -61,6 +62,22 @@ class Timers {
  private:
   struct State;
   std::shared_ptr<State> state_;
+};
+
+// Makes coroutines wait while another one does something for all of them, such as a health check. It starts open.
+class Gate {
+ public:
+  // The gate opens when this is destroyed, and therefore also after an exception.
+  using Closure = std::shared_ptr<boost::asio::steady_timer>;
+
+  // The gate must be open.
+  [[nodiscard]] Closure close(const boost::asio::any_io_executor& executor);
+  bool is_closed() const { return !closure_.expired(); }
+  // The gate must outlive the wait. If a woken coroutine closes the gate again, the others continue to wait.
+  boost::asio::awaitable<void> wait_until_open() const;
+
+ private:
+  Closure::weak_type closure_;
 };
 
 // Runs `work` on `worker`, and resumes the caller on its own executor when it is done. Exceptions propagate to the

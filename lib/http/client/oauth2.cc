@@ -203,16 +203,10 @@ boost::asio::awaitable<Result<void>> OAuth2Client::renew() {
 }
 
 boost::asio::awaitable<Result<std::string>> OAuth2Client::token() {
-  while (!waiters_.expired() && clock_.steady() >= expires_ms_) {
-    // Wait while another coroutine renews the token. The sleep ends when that coroutine destroys its Timers object, so
-    // do not keep the object alive with a shared_ptr across the co_await.
-    auto wait = waiters_.lock()->sleep_for(kIssuerTimeout);
-    co_await std::move(wait);
-  }
-  if (!closed_ && waiters_.expired() && clock_.steady() >= next_renewal_ms_) {
+  if (clock_.steady() >= expires_ms_) co_await renewal_.wait_until_open();
+  if (!closed_ && !renewal_.is_closed() && clock_.steady() >= next_renewal_ms_) {
     const auto executor = co_await boost::asio::this_coro::executor;
-    const auto waiters = std::make_shared<async::Timers>(executor);
-    waiters_ = waiters;
+    const async::Gate::Closure renewing = renewal_.close(executor);
     const auto renewed = co_await renew();
     last_renewal_attempt_ms_ = clock_.steady();
     const bool failed_before = std::exchange(last_error_, {}).code() != Errc::kNone;

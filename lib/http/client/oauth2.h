@@ -77,11 +77,8 @@ class OAuth2Client {
   TimeMs last_renewal_attempt_ms_ = 0;
   TimeMs next_renewal_ms_ = 0;
   TimeMs expires_ms_ = 0;
-  // The HTTP client of the token renewal in progress, and the timers on which other callers wait for it. The renewing
-  // coroutine owns both, so these pointers expire when the renewal ends.
-  std::weak_ptr<Client> client_;
-  std::weak_ptr<async::Timers> waiters_;
-  bool closed_ = false;
+  std::weak_ptr<Client> client_;  // of the token renewal in progress; the renewing coroutine owns it
+  async::Gate renewal_;           // closed while a coroutine renews the token
 };
 
 }  // namespace tidemark::http

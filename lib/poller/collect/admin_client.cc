@@ -14,6 +14,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/asio/this_coro.hpp>
 #include <utility>
 
 #include "model/names.h"
@@ -225,14 +226,14 @@ asio::awaitable<Response> AdminClient::send_with_retries(const Call* call, Faile
     return call->sink(chunk);
   };
   while (true) {
-    co_await wait_while(&servers_[transport_.origin_of(request)].health.is_failing);
-    co_await wait_while(&queue.health.is_failing);
+    co_await servers_[transport_.origin_of(request)].health.failing.wait_until_open();
+    co_await queue.health.failing.wait_until_open();
     if (call->queue.kind == QueueKind::kStats) {
       // Stats requests also wait while the server's metadata queue reports an outage, because a topic's first
       // internalStats request reads the metadata store. The stats queue cannot detect that outage itself: its health
       // check repeats a request that the broker answers from its cache.
       const QueueId metadata{call->queue.server, QueueKind::kMetadata};
-      co_await wait_while(&find_or_create_queue(metadata).health.is_failing);
+      co_await find_or_create_queue(metadata).health.failing.wait_until_open();
     }
     if (auto refusal = response_if_blocked(*call, *failures)) co_return std::move(*refusal);
     if (!failures->last) retry_budget_.on_first_attempt();
@@ -464,7 +465,7 @@ asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attem
   const auto is_down = [&] { return !ejection_reason(*failed->server).empty(); };
   const auto give_up = failed->sent + 2 * timeout_;
 
-  co_await wait_while(&server.health.is_running);
+  co_await server.health.running.wait_until_open();
   if (!failed->head && !has_recovered() && !is_down()) {
     // Choose how long to wait for the server to recover. Wait longest after a timeout, and less after a connection
     // error, because a stopped broker's topics move to other brokers. Do not wait for a server that has not responded
@@ -481,8 +482,8 @@ asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attem
   }
   if (is_down()) co_return false;
 
-  const bool is_being_checked = queue.health.is_running;
-  co_await wait_while(&queue.health.is_running);
+  const bool is_being_checked = queue.health.running.is_closed();
+  co_await queue.health.running.wait_until_open();
   auto canaries = health_probes_for(*call);
   // If many topics have failed and no request has succeeded, there is no earlier request to repeat as a health check.
   // After HTTP 429 or 503, repeat the failed request instead.
@@ -504,7 +505,9 @@ asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attem
 asio::awaitable<bool> AdminClient::check_health(HealthCheck* check, std::vector<HealthProbe> probes, Instant give_up) {
   constexpr Duration kMaxPause = std::chrono::seconds{2};
   bool is_healthy = false;
-  check->is_running = true;
+  const auto executor = co_await asio::this_coro::executor;
+  const async::Gate::Closure running = check->running.close(executor);
+  async::Gate::Closure failing;
   for (Duration pause{100};; pause = std::min(2 * pause, kMaxPause)) {
     for (auto& probe : probes) {
       const auto attempt = co_await send_probe(probe);
@@ -512,24 +515,16 @@ asio::awaitable<bool> AdminClient::check_health(HealthCheck* check, std::vector<
       is_healthy = probe.request.endpoint == Endpoint::kVersion
                        ? attempt.status() != 0
                        : classify_failure(probe.request, attempt) == FailureKind::kNone;
-      if (is_healthy || (check->is_failing && now() >= give_up)) break;
+      if (is_healthy || (failing && now() >= give_up)) break;
       if (attempt.timed_out()) probe.timeout = std::max(probe.timeout, std::min(2 * probe.timeout, timeout_ / 3));
     }
     if (is_healthy || now() >= std::min(give_up, deadline_)) break;
-    check->is_failing = true;
+    if (!failing) failing = check->failing.close(executor);
     co_await sleep_until(now() + pause);
   }
-  if (is_healthy && check->is_failing) check->recovered = now();
+  if (is_healthy && failing) check->recovered = now();
   check->has_given_up = !is_healthy;
-  check->is_running = check->is_failing = false;
   co_return is_healthy;
-}
-
-asio::awaitable<void> AdminClient::wait_while(const bool* condition) {
-  for (Duration pause{2}; *condition; pause = std::min(2 * pause, Duration{500})) {
-    const bool is_running = co_await transport_.sleep_for(pause);
-    if (!is_running) break;
-  }
 }
 
 asio::awaitable<void> AdminClient::sleep_until(Instant time) {

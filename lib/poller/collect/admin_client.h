@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "http/spawn.h"
 #include "poller/collect/breakers.h"
 #include "poller/collect/canaries.h"
 #include "poller/collect/limits.h"
@@ -115,8 +116,8 @@ class AdminClient {
   };
   // The state of a health check, which all requests that fail at the same time share.
   struct HealthCheck {
-    bool is_running = false;
-    bool is_failing = false;  // new requests wait while this is set
+    async::Gate running;  // closed during the check
+    async::Gate failing;  // closed from the check's first failure to its end; new requests wait for it
     bool has_given_up = false;
     Instant recovered;  // when the last outage ended
   };
@@ -185,7 +186,6 @@ class AdminClient {
   boost::asio::awaitable<FailureAction> on_failure(const Call* call, FailedAttempts* failures);
   boost::asio::awaitable<bool> wait_out_outage(const Call* call, const Attempt* failed);
   boost::asio::awaitable<bool> check_health(HealthCheck* check, std::vector<HealthProbe> probes, Instant give_up);
-  boost::asio::awaitable<void> wait_while(const bool* condition);
   boost::asio::awaitable<void> sleep_until(Instant time);
 
   Transport& transport_;

@@ -118,12 +118,10 @@ void Poller::apply_access_mode() {
 // that topic's whole bundle; see inventory::NamespaceLoads. Only one job per queue and namespace runs this at a time,
 // so that these requests are sent once and in order.
 asio::awaitable<JobStatus> Poller::preload_change_events(Request next, QueueId queue) {
-  constexpr Duration kRecheckDelay{2};
   auto& scheduler = inventory_.scheduler();
   auto& preloading = preloading_[{queue, next.ns}];
-  while (!preloading.expired()) co_await async::sleep_for(kRecheckDelay);
-  const auto turn = std::make_shared<bool>();
-  preloading = turn;
+  co_await preloading.wait_until_open();
+  const async::Gate::Closure turn = preloading.close(executor_);
   if (const auto events = scheduler.change_events_request_before(next)) {
     const auto status = co_await send_buffered(*events, queue);
     if (status == JobStatus::kPostponed) {

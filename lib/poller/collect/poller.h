@@ -112,9 +112,8 @@ class Poller : private JobSource {
   PollOptions options_;
   AdminClient client_;
   Dispatcher dispatcher_;
-  // One lock per queue and namespace, so that only one job at a time runs preload_change_events(). The running job
-  // holds the shared_ptr, so the lock is released even after an exception.
-  std::map<std::pair<QueueId, std::string>, std::weak_ptr<void>> preloading_;
+  // Only one job per queue and namespace runs preload_change_events() at a time.
+  std::map<std::pair<QueueId, std::string>, async::Gate> preloading_;
   std::set<std::string> missed_topics_;  // topics whose requests failed or were skipped in this poll
   std::string skip_reason_;              // why the first skipped topic got no request
   Problems problems_;

@@ -91,6 +91,27 @@ TEST_CASE("sleeps end when the timers are closed") {
   CHECK(io.until([&] { return woken == 3; }));
 }
 
+TEST_CASE("coroutines pass a gate in their order, and wait again if one of them closes it") {
+  Io io;
+  Gate gate;
+  Gate::Closure closure = gate.close(io.executor());
+  std::string passed;
+  const auto pass_and_close = [&](char name) -> asio::awaitable<void> {
+    co_await gate.wait_until_open();
+    passed += name;
+    closure = gate.close(io.executor());
+  };
+  for (const char name : {'a', 'b'}) spawn(io.executor(), "waiter", pass_and_close(name));
+  io.poll();
+  CHECK(passed.empty());
+  for (const char* expected : {"a", "ab"}) {
+    closure.reset();
+    CHECK_FALSE(gate.is_closed());
+    io.poll();
+    CHECK(passed == expected);
+  }
+}
+
 TEST_CASE("suspended coroutines are destroyed safely with the io_context") {
   auto io = std::make_unique<Io>();
   Tasks tasks(io->executor());
