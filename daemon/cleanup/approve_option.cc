@@ -12,6 +12,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/text/abbreviated_list.h"
 #include "base/text/display_text.h"
 #include "base/text/escape.h"
 #include "base/units.h"
@@ -124,11 +125,11 @@ std::string left_out_line(const ApprovePattern& pattern, const plan::Removals& r
     options.insert((name.starts_with('-') ? "--approve=" : "--approve ") + formats::quote_for_shell(name));
   }
   if (count == 0) return {};
-  return fmt::format("--approve '{}' leaves out {}, because it {}. To remove {} too, add: {}{}", pattern.text(),
+  return fmt::format("--approve '{}' leaves out {}, because it {}. To remove {} too, add: {}", pattern.text(),
                      counted(count, "subscription"),
                      pattern.is_group_name() ? "can only mean a group of that name" : "matches only generated names",
-                     count == 1 ? "it" : "them", fmt::join(options | std::views::take(kMaxOptions), " "),
-                     options.size() > kMaxOptions ? fmt::format(" and {} more", options.size() - kMaxOptions) : "");
+                     count == 1 ? "it" : "them",
+                     formats::abbreviated_list(options, {.max_shown = kMaxOptions, .separator = " "}));
 }
 
 }  // namespace

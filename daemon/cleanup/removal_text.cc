@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text/abbreviated_list.h"
 #include "base/units.h"
 #include "cleanup/apply/executor.h"
 #include "cleanup/apply/storage_meter.h"
@@ -192,10 +193,7 @@ std::vector<std::string> freed_storage_lines(const cleanup::StorageMeter& storag
 }
 
 std::string abbreviated_name_list(const std::set<std::string_view>& names, std::size_t max_names) {
-  std::vector<std::string_view> first(names.begin(), names.end());
-  first.resize(std::min(max_names, first.size()));
-  return fmt::format("{}{}", fmt::join(first, ", "),
-                     names.size() > max_names ? fmt::format(" and {} more", names.size() - max_names) : "");
+  return formats::abbreviated_list(names, {.max_shown = max_names});
 }
 
 std::vector<std::string> ShownRisks::new_lines(const Outcomes& outcomes,

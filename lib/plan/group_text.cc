@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "base/text/abbreviated_list.h"
 #include "base/text/display_text.h"
 #include "base/units.h"
 #include "model/names.h"
@@ -16,9 +17,8 @@ std::string overlap_text(const results::Overlap& overlap) {
   constexpr std::size_t kMaxNameColumns = 200;
   auto names = overlap.names;
   for (auto& name : names) name = formats::shorten(name, kMaxNameColumns);
-  const auto others = overlap.count > names.size() ? fmt::format(" and {} more", overlap.count - names.size()) : "";
-  return fmt::format("Shares ledgers with {}{}. Removing them together frees {}.", fmt::join(names, ", "), others,
-                     format_bytes(overlap.joint_bytes));
+  return fmt::format("Shares ledgers with {}. Removing them together frees {}.",
+                     formats::abbreviated_list(names, {.total = overlap.count}), format_bytes(overlap.joint_bytes));
 }
 
 std::string members_cell(std::string_view name, std::size_t count, std::size_t total) {

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "advice/cursor_remedies.h"
+#include "base/text/abbreviated_list.h"
 #include "base/units.h"
 #include "detector/cursor/verdict.h"
 #include "detector/storage/backlog_causes.h"
@@ -47,15 +48,6 @@ std::string state_counts_text(const results::StateCounts& counts) {
   return text;
 }
 
-// Formats a shortened list of names, such as "a, b, c and 4 more".
-template <class Name>
-std::string names_text(const std::vector<Name>& names, std::size_t count) {
-  const auto shown = std::min(names.size(), kMaxNamesInSummary);
-  auto text = fmt::to_string(fmt::join(std::span(names).first(shown), ", "));
-  if (count > shown) text += fmt::format(" and {} more", count - shown);
-  return text;
-}
-
 std::vector<std::string> subscription_notes(const results::Subscription& subscription, TimeMs now) {
   constexpr Duration kMinSizeAgeToMention = std::chrono::minutes{2};
   std::vector<std::string> details;
@@ -70,7 +62,8 @@ std::vector<std::string> subscription_notes(const results::Subscription& subscri
   if (subscription.tie && subscription.protection == model::Protection::kNone) {
     details.push_back((model::is_scalable(subscription.topic) ? "the same data is also needed by "
                                                               : "the oldest ledger is also needed by ") +
-                      names_text(tied_with(subscription), subscription.tie->count - 1));
+                      formats::abbreviated_list(tied_with(subscription), {.max_shown = kMaxNamesInSummary,
+                                                                          .total = subscription.tie->count - 1}));
   }
   if (const auto& partitions = subscription.partitions; partitions.count > 1) {
     details.push_back(fmt::format("{} on {} of {} partitions", model::name_of(last_known_state(subscription)),
@@ -192,7 +185,9 @@ std::string coverage_text(const results::Evaluation& evaluation) {
   std::vector<std::string> names;
   names.reserve(worst.size());
   for (const auto& [count, ns] : worst) names.push_back(fmt::format("{} {}", ns, count));
-  return names.empty() ? text + "." : fmt::format("{} ({}).", text, names_text(names, names.size()));
+  return names.empty()
+             ? text + "."
+             : fmt::format("{} ({}).", text, formats::abbreviated_list(names, {.max_shown = kMaxNamesInSummary}));
 }
 
 std::string reason_text(const results::Subscription& subscription, TimeMs now) {
@@ -209,7 +204,8 @@ std::string largest_topics_text(const results::Group& group) {
     const std::string size = bytes > 0 ? fmt::format(" ({})", format_bytes(*bytes)) : "";
     topics.push_back((model::is_scalable(topic) ? name : name.substr(namespace_length)) + size);
   }
-  return fmt::format("Topics: {}.", names_text(topics, group.topics));
+  return fmt::format("Topics: {}.",
+                     formats::abbreviated_list(topics, {.max_shown = kMaxNamesInSummary, .total = group.topics}));
 }
 
 std::string members_text(const results::Group& group) {

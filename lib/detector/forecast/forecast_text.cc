@@ -1,7 +1,6 @@
 #include "detector/forecast/forecast_text.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -9,6 +8,7 @@
 #include <vector>
 
 #include "base/rounded.h"
+#include "base/text/abbreviated_list.h"
 #include "base/units.h"
 #include "detector/bookie/disks.h"
 #include "detector/constants.h"
@@ -50,9 +50,8 @@ std::string assumption_text(const results::Evaluation& evaluation, Assumption as
   if (backlogs.count == 0) return "the recent backlogs keep growing";
   std::vector<std::string> names;
   for (const std::string_view group : backlogs.named_groups) names.push_back(fmt::format("'{}'", group));
-  const std::size_t unnamed = backlogs.count - names.size();
-  const std::string subject = unnamed > 0 ? fmt::format("{} and {} more", fmt::join(names, ", "), unnamed)
-                                          : fmt::to_string(fmt::join(names, " and "));
+  const std::string_view separator = backlogs.count > names.size() ? ", " : " and ";
+  const std::string subject = formats::abbreviated_list(names, {.total = backlogs.count, .separator = separator});
   const std::string_view verb = backlogs.are_all_idle ? "return" : "catch up";
   return fmt::format("{} {} not {}", subject, backlogs.count == 1 ? "does" : "do", verb);
 }

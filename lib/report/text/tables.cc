@@ -9,6 +9,7 @@
 #include <ranges>
 #include <tuple>
 
+#include "base/text/abbreviated_list.h"
 #include "base/units.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
@@ -56,9 +57,9 @@ std::string short_subject(const model::Finding& finding) {
 // Returns one row for the findings that differ from `finding` only in their subject.
 TableRow finding_row(const model::Finding& finding, const std::vector<std::string>& subjects) {
   const std::string severity(model::name_of(finding.severity));
-  TableRow row{std::string(finding.rule_name()), finding.severity, {subjects.front()}, {severity}, {finding.summary}};
+  const std::string subject = formats::abbreviated_list(subjects, {.max_shown = 1});
+  TableRow row{std::string(finding.rule_name()), finding.severity, {subject}, {severity}, {finding.summary}};
   if (subjects.size() == 1) return row;
-  row.names.front() += fmt::format(" and {} more", subjects.size() - 1);
   row.notes.push_back(fmt::format("Also: {}.", fmt::join(subjects | std::views::drop(1), ", ")));
   return row;
 }
