@@ -33,7 +33,7 @@ struct BlockingQuota {
 BlockingQuota blocking_quota(const model::Snapshot& snapshot, const model::TopicView& topic,
                              const model::Finding& finding) {
   const auto quota = model::effective_quota(snapshot, topic);
-  const auto oldest_ms = finding.details.get<std::int64_t>("oldest_ms");
+  const OptionalTime oldest_ms = finding.values().oldest_message_ms;
   const bool is_age_quota = oldest_ms.has_value();
   const model::PolicySource source = is_age_quota ? quota.age_source : quota.size_source;
   BlockingQuota found;
@@ -164,9 +164,8 @@ std::vector<Action> ttl_steps(const Situation& situation) {
     const auto topic = model::without_partition(finding.topic.value());
     if (!topics.insert(topic).second) continue;
     const auto object = model::short_topic_name(topic);
-    const std::chrono::seconds ttl{finding.details.get<std::int64_t>("ttl_seconds").value_or(0)};
     const Remedy remedy{fmt::format("Raise the message TTL of {}, which is {}, above the longest delivery delay.",
-                                    object, format_duration(ttl))};
+                                    object, format_duration(finding.values().ttl))};
     steps.push_back({"ttl", object, remedy, Urgency::kLosesMessages});
   }
   return steps;

@@ -367,6 +367,14 @@ inline OffloadedBytes offloaded_or_zero(const CursorVerdict& verdict) {
   return verdict.offloaded.value_or(OffloadedBytes{});
 }
 
+// What the advice needs from single rules, in addition to the members of Finding.
+struct RuleValues {
+  OptionalTime oldest_message_ms = {};       // quota_forecast: set only for an age quota
+  Duration ttl{0};                           // delayed_outlives_ttl
+  std::int64_t offloaded_bytes = 0;          // held_without_cursor: the part of Finding::bytes in tiered storage
+  std::string largest_offloaded_topic = {};  // orphan_ledgers
+};
+
 // A problem reported by a rule or implied by a cursor state.
 struct Finding {
   // True if the finding reports a cursor state, such as "abandoned", and not the result of a detection rule.
@@ -379,6 +387,8 @@ struct Finding {
   // Returns the name of the cursor that this finding is about, for looking up its silence, protection and history.
   // Returns "" for a finding about a topic, so that silencing the cursor that causes it does not hide that finding.
   std::string affected_cursor() const { return level == Level::kTopic ? "" : cursor.value_or(""); }
+
+  RuleValues values() const { return rule_values.value_or(RuleValues{}); }
 
   // Copies the details, cause, owner and pinned bytes of the cursor whose state this finding reports.
   void copy_details(const CursorVerdict& verdict) {
@@ -398,8 +408,9 @@ struct Finding {
   std::string subject;  // display name of the affected object
   OptionalTime since_ms;
   std::string summary;  // one line of text for the operator
-  // Supporting values to show to the operator. For program logic, prefer the typed members below.
+  // Supporting values to show to the operator. Program logic reads the typed members below instead.
   Details details;
+  SharedOptional<RuleValues> rule_values = {};
   std::string_view remedy = {};  // a literal that replaces the rule's remedy; may be empty
   std::string group = {};        // the name pattern, if the finding is about a group of subscriptions
   FindingCause cause = FindingCause::kNone;

@@ -42,7 +42,7 @@ class TopicUsages {
       if (finding.rule != model::RuleId::kHeldWithoutCursor) continue;
       if (finding.stored_as) reported_.emplace(*finding.stored_as, model::without_partition(finding.subject));
       if (finding.cause == model::FindingCause::kRetention)
-        offloaded_[finding.subject] = finding.details.get<std::int64_t>("offloaded_bytes").value_or(0);
+        offloaded_[finding.subject] = finding.values().offloaded_bytes;
     }
   }
 

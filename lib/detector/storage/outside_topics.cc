@@ -64,7 +64,7 @@ std::optional<results::OutsideBytes> reported_outside_bytes(const model::Finding
   if (!finding.stored_as || finding.level == model::Level::kTopic) return std::nullopt;
   results::OutsideBytes row{.cause = *finding.stored_as, .disk_bytes = finding.bytes.value_or(0), .is_reported = true};
   if (finding.level == model::Level::kBookie) row.bookie = finding.subject;
-  row.topic = model::without_partition(finding.details.get<std::string>("largest_offloaded_topic").value_or(""));
+  row.topic = model::without_partition(finding.values().largest_offloaded_topic);
   return row;
 }
 

@@ -262,6 +262,7 @@ void report_unexplained(const ClusterContext& c, const Cause& cause, std::int64_
       "Up to {} may be ledgers that are marked as offloaded, but are still on the bookies. {} has the most. {}",
       share_of_data_text(c, maybe_offloaded), offloaded.largest_topic, kOffloaded.text);
   finding.details.emplace_back("largest_offloaded_topic", offloaded.largest_topic);
+  finding.rule_values = model::RuleValues{.largest_offloaded_topic = std::string(offloaded.largest_topic)};
 }
 
 // True if a bookie's admin API, which lists the ledgers, is available. A known disk capacity proves that, because no

@@ -73,6 +73,7 @@ void check_cursor(const CursorContext& c, std::chrono::seconds ttl, RuleOutput& 
     finding.summary = fmt::format("{} may expire before delivery. The backlog is at least {} old, and the TTL is {}.",
                                   counted(delayed, "delayed message"), format_duration(waited), format_duration(ttl));
   }
+  finding.rule_values = model::RuleValues{.ttl = ttl};
   finding.details = {{"expired_undelivered", lost}, {"delayed", delayed}, {"ttl_seconds", ttl.count()}};
   finding.details.add_if_known("position_unchanged_since_ms", c.history.position.unchanged_since_ms);
 }

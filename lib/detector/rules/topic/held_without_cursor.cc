@@ -83,6 +83,7 @@ void report_held_bytes(const TopicContext& c, const Cause& cause, std::int64_t b
   finding.stored_as = cause.stored_as;
   finding.remedy = cause.remedy;
   finding.bytes = bytes;
+  finding.rule_values = model::RuleValues{.offloaded_bytes = offloaded};
   finding.details = {{"cause", name_of(finding.cause)}, {"bytes", bytes}};
   if (offloaded > 0) finding.details.emplace_back("offloaded_bytes", offloaded);
   add_details(finding.details);

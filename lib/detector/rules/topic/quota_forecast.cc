@@ -181,6 +181,7 @@ void check_age_quota(const TopicContext& c, RuleOutput& out) {
   if (remaining > 0 && (!stationary || (ttl && *ttl <= max_age))) return;
   auto& finding = out.add_topic(c.topic);
   finding.since_ms = since;
+  finding.rule_values = model::RuleValues{.oldest_message_ms = oldest.published_ms};
   finding.details = {{"quota", std::string_view("age")},
                      {"limit_seconds", max_age.count()},
                      {"limit_source", std::string(model::name_of(quota.age_source))},
