@@ -455,7 +455,7 @@ paths:
 
   /api/v1/bookies:
     get:
-      summary: All bookies with their disks and forecasts.
+      summary: All bookies with their disks and forecasts, the most urgent first.
       parameters:
         - $ref: "#/components/parameters/cluster"
       responses:
@@ -957,6 +957,7 @@ components:
         live_bytes: *integer
         limit_ratio: {type: number, description: The usage above which a disk counts as full.}
         disks:
+          description: The most urgent first.
           type: array
           items:
             type: object

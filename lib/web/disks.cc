@@ -28,12 +28,16 @@ void write_series(JsonWriter& json, std::string_view name, std::span<const histo
   json.end_array();
 }
 
-void write_forecast(JsonWriter& json, const monitor::PollResult& poll, std::string_view bookie,
-                    std::string_view directory) {
+// Returns nullptr for the disks of an unregistered bookie.
+const results::DiskForecast* find_forecast(const results::Evaluation& evaluation, const results::Disk& disk) {
+  const auto found = std::ranges::find_if(
+      evaluation.disks, [&](const auto& one) { return one.bookie == disk.bookie && one.dir == disk.dir; });
+  return found != evaluation.disks.end() ? &*found : nullptr;
+}
+
+void write_forecast(JsonWriter& json, const monitor::PollResult& poll, const results::DiskForecast* disk) {
   const auto& evaluation = *poll.evaluation;
-  const auto disk = std::ranges::find_if(evaluation.disks,
-                                         [&](const auto& one) { return one.bookie == bookie && one.dir == directory; });
-  if (disk == evaluation.disks.end() || !disk->is_known()) return json.member("forecast", nullptr);
+  if (disk == nullptr || !disk->is_known()) return json.member("forecast", nullptr);
   json.object("forecast", [&] {
     json.member("ratio_per_day", disk->per_day);
     json.member("full_ms", disk->full_ms);
@@ -68,13 +72,19 @@ void write_bookie(JsonWriter& json, const monitor::PollResult& poll, const model
   json.member("live_bytes", bookie.live_bytes);
   const results::BookieDisks& disks = poll.evaluation->measured_disks.of(bookie.name);
   json.member("limit_ratio", disks.limit);
-  json.objects("disks", disks.directories, [&](const results::Disk& disk) {
+  std::vector<results::Disk> directories = disks.directories;
+  std::ranges::stable_sort(directories, [&](const results::Disk& a, const results::Disk& b) {
+    const auto* forecast = find_forecast(*poll.evaluation, a);
+    return forecast != nullptr ? detector::is_more_urgent(*forecast, *find_forecast(*poll.evaluation, b))
+                               : a.usage > b.usage;
+  });
+  json.objects("disks", directories, [&](const results::Disk& disk) {
     const bool index = detector::is_index_disk(disk);
     json.member("directory", std::string_view(disk.dir).substr(index ? model::kIndexDirPrefix.size() : 0));
     json.member("index", index);
     json.member("usage_ratio", disk.usage);
     write_series(json, "history", poll.details->points(detector::disk_series_name(bookie.name, disk.dir)), kMillion);
-    write_forecast(json, poll, bookie.name, disk.dir);
+    write_forecast(json, poll, find_forecast(*poll.evaluation, disk));
   });
 }
 
@@ -103,7 +113,8 @@ http::ServerResponse get_bookies(const monitor::PollResult& poll, Query& query) 
   if (const auto error = query.error()) return error_response(400, *error);
   return json_response(formats::json_object([&](JsonWriter& json) {
     json.member("at_ms", poll.evaluation->at_ms);
-    json.objects("bookies", poll.snapshot->bookies, [&](const auto& bookie) { write_bookie(json, poll, bookie); });
+    json.objects("bookies", detector::bookies_by_urgency(*poll.snapshot, *poll.evaluation),
+                 [&](const auto* bookie) { write_bookie(json, poll, *bookie); });
   }));
 }
 

@@ -14,6 +14,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <tuple>
 
 #include "base/lookup.h"
@@ -75,11 +76,13 @@ void add_large_swing(DiskForecast& disk, const history::TimeSeriesStore& store, 
   if (swing > std::max(room, kNearLimitMargin)) disk.large_swing = swing;
 }
 
-// True if disk `a` needs attention before `b`.
-bool is_more_urgent(const DiskForecast& a, const DiskForecast& b) {
-  if (a.severity != b.severity) return a.severity > b.severity;
-  if (a.full_ms != b.full_ms) return a.full_ms.value_or(INT64_MAX) < b.full_ms.value_or(INT64_MAX);
-  return a.limit - a.usage < b.limit - b.usage;
+// Returns 0 for the bookies that need attention first. `disk` is the bookie's most urgent disk, or null.
+int urgency_class(const model::BookieView& bookie, const DiskForecast* disk) {
+  const model::BookieState state = bookie.state();
+  if (equals_any(state, {model::BookieState::kWritable, model::BookieState::kUnknown}))
+    return disk != nullptr && disk->severity != Severity::kInfo ? 1 : 3;
+  const bool may_be_drained = state == model::BookieState::kReadOnly && disk != nullptr && disk->usage < disk->limit;
+  return may_be_drained ? 2 : 0;
 }
 
 }  // namespace
@@ -196,6 +199,12 @@ bool has_much_unread_data(const results::Evaluation& evaluation) {
   return evaluation.growth.is_incomplete() && evaluation.growth.unread_bytes > kMaxUnknownShare * topic_bytes;
 }
 
+bool is_more_urgent(const DiskForecast& a, const DiskForecast& b) {
+  if (a.severity != b.severity) return a.severity > b.severity;
+  if (a.full_ms != b.full_ms) return a.full_ms.value_or(INT64_MAX) < b.full_ms.value_or(INT64_MAX);
+  return a.limit - a.usage < b.limit - b.usage;
+}
+
 const DiskForecast* most_urgent_disk(const results::Evaluation& evaluation, std::string_view bookie) {
   const DiskForecast* first = nullptr;
   for (const auto& disk : evaluation.disks) {
@@ -203,6 +212,19 @@ const DiskForecast* most_urgent_disk(const results::Evaluation& evaluation, std:
     if (first == nullptr || is_more_urgent(disk, *first)) first = &disk;
   }
   return first;
+}
+
+std::vector<const model::BookieView*> bookies_by_urgency(const model::Snapshot& snapshot,
+                                                         const results::Evaluation& evaluation) {
+  std::vector<const model::BookieView*> bookies;
+  std::map<const model::BookieView*, const DiskForecast*> disks;
+  for (const model::BookieView& bookie : snapshot.bookies)
+    disks[bookies.emplace_back(&bookie)] = most_urgent_disk(evaluation, bookie.name);
+  std::ranges::stable_sort(bookies, [&](const auto* a, const auto* b) {
+    if (const int order = urgency_class(*a, disks[a]) - urgency_class(*b, disks[b])) return order < 0;
+    return disks[a] != nullptr && (disks[b] == nullptr || is_more_urgent(*disks[a], *disks[b]));
+  });
+  return bookies;
 }
 
 }  // namespace tidemark::detector

@@ -40,7 +40,15 @@ bool disks_are_safe_for_now(const results::Evaluation& evaluation);
 // True if the forecast has a caveat, and the topics that could not be read hold a notable share of all topic data.
 bool has_much_unread_data(const results::Evaluation& evaluation);
 
+// True if disk `a` needs attention before `b`: by severity, then by date, and then by the room below the limit.
+bool is_more_urgent(const results::DiskForecast& a, const results::DiskForecast& b);
+
 // Returns the most urgent disk of the bookie, or of all bookies if `bookie` is empty. Returns nullptr if there is none.
 const results::DiskForecast* most_urgent_disk(const results::Evaluation& evaluation, std::string_view bookie = {});
+
+// Returns pointers into `snapshot` in this order: stopped or full bookies, those with a disk alert, those that are
+// read-only below their limit, and the rest. Each group is sorted by its most urgent disks.
+std::vector<const model::BookieView*> bookies_by_urgency(const model::Snapshot& snapshot,
+                                                         const results::Evaluation& evaluation);
 
 }  // namespace tidemark::detector

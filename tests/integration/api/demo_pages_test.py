@@ -67,7 +67,8 @@ def test_overview_agrees_with_the_metrics(api):
 
 def test_disks_have_history_and_a_forecast(api):
     overview, bookies = from_one_poll(api, lambda: (api.get("overview"), api.get("bookies")["bookies"]))
-    assert [bookie["name"].partition(":")[0] for bookie in bookies] == ["127.0.1.1", "127.0.1.2", "127.0.1.3"]
+    assert sorted(bookie["name"].partition(":")[0] for bookie in bookies) == ["127.0.1.1", "127.0.1.2", "127.0.1.3"]
+    assert bookies[0] == overview["first_full"]
     for series in [
         overview["disk_usage_ratio"],
         overview["published_bytes_per_second"],

@@ -1,6 +1,5 @@
 // The table of all bookies and their disks.
 import { badge } from "../parts/badges.js";
-import { diskToWatch, highestUsage, isStopped } from "../parts/disks.js";
 import { el } from "../parts/element.js";
 import { SEVERITIES } from "../parts/finding_list.js";
 import * as format from "../parts/format.js";
@@ -11,13 +10,17 @@ import { link, muted, name } from "../parts/text.js";
 
 /** @import { Disk } from "../parts/disks.js" */
 
+/** @param {Bookie} bookie */
+const isStopped = (bookie) => bookie.status != null && bookie.status !== "writable";
+
 /**
  * @param {Bookie} bookie
  * @param {number} nowMs
  */
 function fullIn(bookie, nowMs) {
-  const forecast = diskToWatch(bookie)?.forecast;
-  if (highestUsage(bookie) >= bookie.limit_ratio || (forecast?.full_ms && forecast.full_ms <= nowMs)) return "Now";
+  const forecast = bookie.disks.at(0)?.forecast;
+  const isFull = bookie.disks.some((disk) => disk.usage_ratio >= bookie.limit_ratio);
+  if (isFull || (forecast?.full_ms && forecast.full_ms <= nowMs)) return "Now";
   if (bookie.status === "read_only") return format.UNKNOWN;
   return forecast ? format.duration(forecast.full_ms && forecast.full_ms - nowMs) : "Unknown";
 }

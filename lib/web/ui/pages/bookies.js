@@ -1,6 +1,6 @@
 // The Bookies page: the usage, forecast and findings of one bookie, and the table of all.
 import { bookieBadges, bookieTable } from "./bookie_table.js";
-import { diskToWatch, forecastSeries, mostUrgentFirst, USAGE_AXIS, withLimit } from "../parts/disks.js";
+import { forecastSeries, USAGE_AXIS, withLimit } from "../parts/disks.js";
 import { el, h } from "../parts/element.js";
 import { findingList, severityRank } from "../parts/finding_list.js";
 import { card, empty, heading, notice } from "../parts/layout.js";
@@ -19,7 +19,7 @@ const OTHER_DISK_TONES = ["info", "offloaded", "good", "retained"];
  * @param {number} nowMs
  */
 function usageChart(bookie, nowMs) {
-  const watched = diskToWatch(bookie);
+  const watched = bookie.disks.at(0);
   if (!watched || !bookie.disks.some((disk) => disk.history.length > 1 || disk.forecast?.full_ms))
     return empty("No history yet", bookie.problem ?? "The chart fills in while Tidemark runs.");
   const series = [
@@ -115,5 +115,5 @@ export async function loadBookies(api) {
     api.get("findings/search", { rule: "writable_bookies_low" }),
     api.get("overview"),
   ]);
-  return h(Bookies, { bookies: mostUrgentFirst(bookies), findings, shortage, unmonitored, overview });
+  return h(Bookies, { bookies, findings, shortage, unmonitored, overview });
 }

@@ -1,12 +1,5 @@
 // The overview's chart of the most urgent disk.
-import {
-  afterStepSeries,
-  diskToWatch,
-  forecastSeries,
-  mostUrgentFirst,
-  USAGE_AXIS,
-  withLimit,
-} from "../parts/disks.js";
+import { afterStepSeries, forecastSeries, USAGE_AXIS, withLimit } from "../parts/disks.js";
 import * as format from "../parts/format.js";
 import { card, empty } from "../parts/layout.js";
 import { href } from "../state/route.js";
@@ -41,10 +34,10 @@ const differsFrom = (points, others) =>
  * @param {Bookie[]} bookies
  */
 function chartedDisk({ disk_after_step: after, first_full: firstFull }, bookies) {
-  const measured = mostUrgentFirst(bookies.filter(({ disks }) => disks.length));
+  const measured = bookies.filter(({ disks }) => disks.length);
   const bookie = measured.find((one) => one.name === (after?.bookie ?? firstFull?.name)) ?? measured.at(0);
   const predicted = bookie?.disks.find((disk) => !disk.index && disk.directory === after?.directory);
-  return { bookie, disk: predicted ?? (bookie && diskToWatch(bookie)) };
+  return { bookie, disk: predicted ?? bookie?.disks.at(0) };
 }
 
 /**

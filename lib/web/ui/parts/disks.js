@@ -1,4 +1,4 @@
-// Ranks bookies and disks, and turns their forecasts into the lines of a chart.
+// Turns the forecasts of disks into the lines of a chart.
 import * as format from "./format.js";
 
 /** @import { Axis, Point, Series } from "./time_chart.js" */
@@ -9,38 +9,6 @@ const FORECAST_HORIZON_MS = 30 * format.DAY_MS;
 
 /** @type {Axis} */
 export const USAGE_AXIS = { format: format.percent, max: 1 };
-
-/** @param {Bookie} bookie */
-export const isStopped = (bookie) => bookie.status != null && bookie.status !== "writable";
-
-/** @param {Bookie} bookie */
-export const highestUsage = (bookie) => Math.max(0, ...bookie.disks.map((disk) => disk.usage_ratio));
-
-/** @param {Disk} disk */
-const fullTime = (disk) => disk.forecast?.full_ms ?? Number.MAX_VALUE;
-
-/** @param {Bookie} bookie */
-const firstFullTime = (bookie) => Math.min(Number.MAX_VALUE, ...bookie.disks.map(fullTime));
-
-/**
- * Ranks a bookie from 0, the most urgent. One that is read-only below its limit may only have been drained.
- * @param {Bookie} bookie
- */
-function urgency(bookie) {
-  const isBelowLimit = bookie.disks.length > 0 && highestUsage(bookie) < bookie.limit_ratio;
-  if (isStopped(bookie)) return bookie.status === "read_only" && isBelowLimit ? 2 : 0;
-  return bookie.disks.some(({ forecast }) => forecast && forecast.severity !== "info") ? 1 : 3;
-}
-
-/** @param {Bookie[]} bookies */
-export const mostUrgentFirst = (bookies) =>
-  bookies.toSorted(
-    (a, b) => urgency(a) - urgency(b) || firstFullTime(a) - firstFullTime(b) || highestUsage(b) - highestUsage(a),
-  );
-
-/** @type {(bookie: Bookie) => Disk | undefined} Returns the disk that is forecast to fill first, or else the fullest one. */
-export const diskToWatch = (bookie) =>
-  bookie.disks.toSorted((a, b) => fullTime(a) - fullTime(b) || b.usage_ratio - a.usage_ratio)[0];
 
 /** @type {(startMs: number, lengthMs: number, from: number, to: number) => Point[]} Has enough points for tooltips. */
 const straightLine = (startMs, lengthMs, from, to) =>

@@ -11,6 +11,37 @@ static void block_metrics_port(TestCluster& cluster) {
   }
 }
 
+TEST_CASE("bookies are sorted by their state, and then by the severity, date and room of their disks") {
+  constexpr int kReadOnly = 0;
+  constexpr int kWritable = 1;
+  model::Snapshot snapshot;
+  results::Evaluation evaluation;
+  const auto add = [&](const char* name, int status, double usage, Severity severity, OptionalTime full_ms = {}) {
+    model::BookieView& view = snapshot.bookies.emplace_back();
+    results::DiskForecast& disk = evaluation.disks.emplace_back();
+    view.name = disk.bookie = name;
+    view.reachable = true;
+    view.status = status;
+    disk.limit = 0.95;
+    disk.usage = usage;
+    disk.severity = severity;
+    disk.full_ms = full_ms;
+  };
+  snapshot.bookies.emplace_back().name = "unread";
+  add("empty", kWritable, /*usage=*/0.1, Severity::kInfo);
+  add("half-full", kWritable, /*usage=*/0.5, Severity::kInfo);
+  add("growing", kWritable, /*usage=*/0.2, Severity::kInfo, /*full_ms=*/kStart + 2);
+  add("drained", kReadOnly, /*usage=*/0.3, Severity::kInfo);
+  add("warns", kWritable, /*usage=*/0.8, Severity::kWarning, /*full_ms=*/kStart + 1);
+  add("pages", kWritable, /*usage=*/0.92, Severity::kCritical);
+  add("full", kReadOnly, /*usage=*/0.96, Severity::kInfo);
+
+  std::vector<std::string> names;
+  for (const model::BookieView* view : detector::bookies_by_urgency(snapshot, evaluation)) names.push_back(view->name);
+  CHECK(names ==
+        std::vector<std::string>{"full", "pages", "warns", "drained", "growing", "half-full", "empty", "unread"});
+}
+
 TEST_CASE("a disk keeps its date and its page while its bookie is unreachable") {
   TestCluster cluster;
   cluster.usage = 0.89;
