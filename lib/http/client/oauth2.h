@@ -79,6 +79,7 @@ class OAuth2Client {
   TimeMs expires_ms_ = 0;
   std::weak_ptr<Client> client_;  // of the token renewal in progress; the renewing coroutine owns it
   async::Gate renewal_;           // closed while a coroutine renews the token
+  bool closed_ = false;
 };
 
 }  // namespace tidemark::http
