@@ -1,7 +1,6 @@
 #include "daemon/cleanup/removal_text.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstddef>

@@ -1,7 +1,6 @@
 #include "plan/group_text.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <utility>
 

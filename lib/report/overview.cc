@@ -8,7 +8,6 @@
 #include <iterator>
 #include <ranges>
 #include <set>
-#include <span>
 #include <utility>
 #include <vector>
 
