@@ -54,7 +54,7 @@ auto next_metadata_request(Inventory& inventory) {
   return requests.empty() ? std::nullopt : std::optional(requests.front());
 }
 
-// Returns the views of all topics; see history::TopicSource::take_view().
+// Returns the views of all topics; see topics::TopicSource::take_view().
 template <class TopicSource>
 model::TopicViewList take_views(TopicSource& topics) {
   model::TopicViewList views;
