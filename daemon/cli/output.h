@@ -8,7 +8,6 @@
 #include "daemon/cli/options.h"
 #include "exporter/cluster_metrics.h"
 #include "model/results/evaluation.h"
-#include "model/snapshot.h"
 #include "report/text/tables.h"
 
 namespace tidemark::daemon {

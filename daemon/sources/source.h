@@ -11,8 +11,8 @@
 #include "base/time.h"
 #include "config/add_rules.h"
 #include "history/state/daemon_profile.h"
+#include "model/namespace_view.h"
 #include "model/shard.h"
-#include "model/snapshot.h"
 
 namespace tidemark::daemon {
 

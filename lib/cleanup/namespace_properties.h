@@ -9,7 +9,6 @@
 
 #include "base/result.h"
 #include "cleanup/admin_api.h"
-#include "model/snapshot.h"
 
 namespace tidemark::cleanup {
 

@@ -7,7 +7,6 @@
 
 #include "detector/cursor/cursor_context.h"
 #include "detector/rules/registry.h"
-#include "model/snapshot.h"
 
 namespace tidemark::detector {
 

@@ -8,6 +8,7 @@
 
 #include "model/snapshot.h"
 #include "model/stored_ledgers.h"
+#include "model/topic_view.h"
 
 namespace tidemark::model {
 

@@ -20,11 +20,11 @@
 #include "model/compact/optional_int64.h"
 #include "model/compact/shared_optional.h"
 #include "model/details.h"
+#include "model/ledgers.h"
 #include "model/names.h"
 #include "model/position.h"
 #include "model/protection.h"
 #include "model/rule_id.h"
-#include "model/snapshot.h"
 #include "model/states.h"
 #include "model/subscription_load.h"
 
@@ -437,6 +437,20 @@ struct UnattributedLedgers {
   OptionalTime oldest_ms;
 
   bool operator==(const UnattributedLedgers&) const = default;
+};
+
+// How many topics exist (`listed`), how many of them were evaluated, and how many could not be (`unknown`).
+struct Coverage {
+  std::int64_t listed = 0;
+  std::int64_t evaluated = 0;
+  std::int64_t unknown = 0;
+
+  Coverage& operator+=(const Coverage& other) {
+    listed += other.listed;
+    evaluated += other.evaluated;
+    unknown += other.unknown;
+    return *this;
+  }
 };
 
 // Values that rules compute for metrics and the API, whether or not they report a finding.

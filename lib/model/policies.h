@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "model/snapshot.h"
+#include "model/topic_view.h"
 
 namespace tidemark::model {
 

@@ -1,7 +1,7 @@
 #include "model/protection_marks.h"
 
 #include "model/names.h"
-#include "model/snapshot.h"
+#include "model/topic_view.h"
 
 namespace tidemark::model {
 

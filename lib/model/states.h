@@ -128,4 +128,7 @@ enum class Origin : std::uint8_t { kPerInstance, kBatchJob, kTestOrDev, kFunctio
 const char* name_of(Origin origin);
 std::optional<Origin> parse_origin_name(std::string_view name);
 
+// Whether a broker currently has the topic loaded.
+enum class Loaded { kUnknown, kYes, kNo };
+
 }  // namespace tidemark::model

@@ -16,6 +16,7 @@
 #include "model/results/evaluation.h"
 #include "model/selection.h"
 #include "model/snapshot.h"
+#include "model/topic_view.h"
 
 namespace tidemark::plan {
 

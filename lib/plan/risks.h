@@ -11,6 +11,7 @@
 
 #include "model/protection.h"
 #include "model/snapshot.h"
+#include "model/topic_view.h"
 
 namespace tidemark::plan {
 

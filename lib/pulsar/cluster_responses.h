@@ -12,7 +12,7 @@
 
 #include "base/result.h"
 #include "base/url.h"
-#include "model/snapshot.h"
+#include "model/namespace_view.h"
 #include "pulsar/paths.h"
 
 namespace tidemark::pulsar {

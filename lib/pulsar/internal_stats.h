@@ -10,9 +10,9 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "model/cursor_view.h"
 #include "model/ledgers.h"
 #include "model/position.h"
-#include "model/snapshot.h"
 
 namespace tidemark::pulsar {
 

@@ -12,7 +12,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "model/snapshot.h"
+#include "model/cursor_view.h"
 #include "model/subscription_load.h"
 #include "pulsar/broker_stats.h"
 

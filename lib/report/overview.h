@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/results/groups.h"
+#include "model/snapshot.h"
 
 namespace tidemark::report {
 

@@ -8,7 +8,6 @@
 #include <string>
 
 #include "base/time.h"
-#include "model/snapshot.h"
 #include "topics/clock_offset.h"
 #include "topics/topic_record.h"
 

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "base/time.h"
-#include "model/snapshot.h"
+#include "model/topic_view.h"
 
 namespace tidemark::topics {
 

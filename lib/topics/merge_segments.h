@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "model/snapshot.h"
+#include "model/topic_view.h"
 #include "pulsar/segment_layout.h"
 
 namespace tidemark::topics {

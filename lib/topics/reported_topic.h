@@ -17,7 +17,7 @@
 #include "base/time.h"
 #include "model/compact/optional_int64.h"
 #include "model/compact/packed.h"
-#include "model/snapshot.h"
+#include "model/states.h"
 #include "pulsar/broker_stats.h"
 #include "pulsar/consumers.h"
 #include "pulsar/internal_info.h"

@@ -2,7 +2,7 @@
 
 #include <cstddef>
 
-#include "model/snapshot.h"
+#include "model/topic_view.h"
 #include "topics/topic_record.h"
 
 namespace tidemark::topics {

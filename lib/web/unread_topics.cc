@@ -9,7 +9,6 @@
 #include "http/server/server.h"
 #include "model/results/evaluation.h"
 #include "model/results/totals.h"
-#include "model/snapshot.h"
 #include "monitor/cluster_monitor.h"
 #include "web/endpoints.h"
 #include "web/query.h"

@@ -26,7 +26,7 @@
 #include "base/units.h"
 #include "model/finding.h"
 #include "model/results/evaluation.h"
-#include "model/snapshot.h"
+#include "model/topic_view.h"
 #include "sim/world.h"
 
 namespace tidemark::testing {

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "model/snapshot.h"
+#include "model/topic_view.h"
 
 namespace tidemark::testing {
 

@@ -7,7 +7,6 @@
 
 #include "advice/situation.h"
 #include "advice/usage/usage_row.h"
-#include "model/snapshot.h"
 
 namespace tidemark::advice {
 

@@ -10,7 +10,6 @@
 #include "advice/situation.h"
 #include "advice/usage/usage_row.h"
 #include "model/results/evaluation.h"
-#include "model/snapshot.h"
 
 namespace tidemark::advice {
 

@@ -14,7 +14,6 @@
 #include "cleanup/apply/recorded_activity.h"
 #include "cleanup/apply/returning_job.h"
 #include "cleanup/guard.h"
-#include "model/snapshot.h"
 #include "plan/plan.h"
 #include "pulsar/internal_info.h"
 

@@ -7,7 +7,6 @@
 
 #include "base/time.h"
 #include "cleanup/bookies/bookie_api.h"
-#include "model/snapshot.h"
 #include "pulsar/bookie/compaction.h"
 
 namespace tidemark::cleanup {

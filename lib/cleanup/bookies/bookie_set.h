@@ -11,7 +11,6 @@
 #include "cleanup/bookies/bookie_compactor.h"
 #include "config/settings.h"
 #include "detector/compaction/removal_outcome.h"
-#include "model/snapshot.h"
 
 namespace tidemark::cleanup {
 

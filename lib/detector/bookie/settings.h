@@ -7,7 +7,7 @@
 #include <cstdint>
 
 #include "base/time.h"
-#include "model/snapshot.h"
+#include "model/bookie_view.h"
 
 namespace tidemark::detector {
 

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "detector/bookie/disks.h"
-#include "model/snapshot.h"
 
 namespace tidemark::detector {
 

@@ -17,7 +17,6 @@
 #include "detector/compaction/compaction_safety.h"
 #include "model/freed_storage.h"
 #include "model/results/forecast.h"
-#include "model/snapshot.h"
 
 namespace tidemark::detector {
 namespace {

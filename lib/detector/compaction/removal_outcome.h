@@ -12,7 +12,6 @@
 #include "detector/bookie/disks.h"
 #include "detector/compaction/compaction_safety.h"
 #include "model/freed_storage.h"
-#include "model/snapshot.h"
 
 namespace tidemark::detector {
 

@@ -5,9 +5,9 @@
 #include <optional>
 #include <vector>
 
+#include "model/cursor_view.h"
 #include "model/finding.h"
 #include "model/ledgers.h"
-#include "model/snapshot.h"
 
 namespace tidemark::detector {
 

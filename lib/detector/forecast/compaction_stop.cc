@@ -20,7 +20,6 @@
 #include "history/series/time_series_store.h"
 #include "model/results/evaluation.h"
 #include "model/results/forecast.h"
-#include "model/snapshot.h"
 
 namespace tidemark::detector {
 namespace {

@@ -7,9 +7,9 @@
 
 #include "detector/thresholds.h"
 #include "history/series/time_series_store.h"
+#include "model/bookie_view.h"
 #include "model/results/evaluation.h"
 #include "model/results/forecast.h"
-#include "model/snapshot.h"
 
 namespace tidemark::detector {
 

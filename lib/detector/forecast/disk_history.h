@@ -13,6 +13,7 @@
 #include "history/backfill.h"
 #include "history/series/time_series_store.h"
 #include "model/results/evaluation.h"
+#include "model/snapshot.h"
 
 namespace tidemark::detector {
 

@@ -4,6 +4,7 @@
 #include "detector/thresholds.h"
 #include "history/series/time_series_store.h"
 #include "model/results/evaluation.h"
+#include "model/snapshot.h"
 
 namespace tidemark::detector {
 

@@ -12,6 +12,8 @@
 #include "detector/thresholds.h"
 #include "history/series/time_series_store.h"
 #include "model/results/evaluation.h"
+#include "model/snapshot.h"
+#include "model/topic_view.h"
 #include "topics/reported_topic.h"
 
 namespace tidemark::detector {

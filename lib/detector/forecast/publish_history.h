@@ -8,6 +8,7 @@
 
 #include "history/series/time_series_store.h"
 #include "model/snapshot.h"
+#include "model/topic_view.h"
 
 namespace tidemark::detector {
 

@@ -10,8 +10,8 @@
 
 #include "detector/thresholds.h"
 #include "history/series/time_series_store.h"
+#include "model/policy_values.h"
 #include "model/results/evaluation.h"
-#include "model/snapshot.h"
 
 namespace tidemark::detector {
 

@@ -12,7 +12,6 @@
 #include "detector/naming/naming.h"
 #include "model/results/subscription.h"
 #include "model/selection.h"
-#include "model/snapshot.h"
 #include "model/states.h"
 
 namespace tidemark::detector {

@@ -8,8 +8,8 @@
 
 #include "base/time.h"
 #include "model/position.h"
-#include "model/snapshot.h"
 #include "model/states.h"
+#include "model/topic_view.h"
 
 namespace tidemark::topics {
 class TopicSource;

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "base/time.h"
-#include "model/snapshot.h"
+#include "model/topic_view.h"
 
 namespace tidemark::history {
 

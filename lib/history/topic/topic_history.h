@@ -11,7 +11,6 @@
 #include "history/topic/growth.h"
 #include "history/topic/last_finding.h"
 #include "history/topic/learned_group.h"
-#include "model/snapshot.h"
 
 namespace tidemark::history {
 

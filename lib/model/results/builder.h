@@ -6,6 +6,8 @@
 
 #include "model/results/evaluation.h"
 #include "model/results/storage_ranking.h"
+#include "model/snapshot.h"
+#include "model/topic_view.h"
 
 namespace tidemark::results {
 

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <ranges>
 
+#include "model/topic_view.h"
+
 namespace tidemark::results {
 namespace {
 

@@ -11,7 +11,10 @@
 #include "model/freed_by_removal.h"
 #include "model/results/forecast.h"
 #include "model/results/totals.h"
-#include "model/snapshot.h"
+
+namespace tidemark::model {
+struct TopicView;
+}
 
 namespace tidemark::results {
 

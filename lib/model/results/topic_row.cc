@@ -11,6 +11,7 @@
 
 #include "model/compact/codecs.h"
 #include "model/names.h"
+#include "model/topic_view.h"
 
 namespace tidemark::results {
 namespace {

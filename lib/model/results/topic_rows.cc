@@ -7,6 +7,7 @@
 #include "base/sorted.h"
 #include "model/consumer_identity.h"
 #include "model/names.h"
+#include "model/topic_view.h"
 
 namespace tidemark::results {
 

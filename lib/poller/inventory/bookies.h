@@ -13,8 +13,8 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "model/bookie_view.h"
 #include "model/exchange.h"
-#include "model/snapshot.h"
 #include "poller/inventory/registrations.h"
 #include "poller/inventory/schedule/request.h"
 #include "pulsar/bookie/admin_api.h"

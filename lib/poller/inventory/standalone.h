@@ -3,7 +3,7 @@
 #include <span>
 #include <string>
 
-#include "model/snapshot.h"
+#include "model/namespace_view.h"
 
 namespace tidemark::inventory {
 

@@ -16,7 +16,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "model/snapshot.h"
+#include "model/namespace_view.h"
 #include "model/version.h"
 #include "poller/inventory/options.h"
 #include "poller/inventory/schedule/request.h"

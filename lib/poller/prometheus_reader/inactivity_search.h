@@ -14,6 +14,7 @@
 #include "config/settings.h"
 #include "history/backfill.h"
 #include "model/snapshot.h"
+#include "model/topic_view.h"
 #include "poller/prometheus_reader/cluster_labels.h"
 #include "poller/prometheus_reader/inactivity_tracer.h"
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "model/snapshot.h"
+#include "model/bookie_view.h"
 
 namespace tidemark::bookie {
 

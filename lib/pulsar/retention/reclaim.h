@@ -13,8 +13,8 @@
 #include "base/time.h"
 #include "model/freed_by_removal.h"
 #include "model/ledgers.h"
+#include "model/policy_values.h"
 #include "model/position.h"
-#include "model/snapshot.h"
 
 namespace tidemark::retention {
 

@@ -9,6 +9,7 @@
 
 #include "model/freed_by_removal.h"
 #include "model/snapshot.h"
+#include "model/topic_view.h"
 #include "pulsar/retention/reclaim.h"
 
 namespace tidemark::retention {

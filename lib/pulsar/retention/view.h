@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "model/snapshot.h"
+#include "model/topic_view.h"
 #include "pulsar/retention/reclaim.h"
 
 namespace tidemark::retention {

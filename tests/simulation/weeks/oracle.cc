@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "age_scenarios.h"
-#include "model/snapshot.h"
 #include "sim/broker/topic.h"
 #include "support/test_cluster.h"
 

@@ -21,7 +21,6 @@
 
 #include "base/time.h"
 #include "model/finding.h"
-#include "model/snapshot.h"
 #include "sim/clients/client.h"
 #include "sim/world.h"
 #include "simulation/age_check.h"

@@ -16,7 +16,6 @@
 #include "model/cause.h"
 #include "model/names.h"
 #include "model/results/totals.h"
-#include "model/snapshot.h"
 #include "support/catch.h"
 #include "support/evaluate.h"
 #include "unit/detector/forecast/test_cluster.h"

@@ -4,7 +4,6 @@
 #include <ostream>
 
 #include "base/time.h"
-#include "model/snapshot.h"
 #include "support/poll.h"
 #include "unit/builders/times.h"
 

@@ -7,7 +7,6 @@
 #include "model/cause.h"
 #include "model/finding.h"
 #include "model/results/storage.h"
-#include "model/snapshot.h"
 #include "support/catch.h"
 #include "support/evaluate.h"
 #include "unit/detector/forecast/test_cluster.h"

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "model/freed_storage.h"
-#include "model/snapshot.h"
 #include "support/catch.h"
 #include "unit/builders/cluster_builder.h"
 #include "unit/detector/rules/full_bookie.h"

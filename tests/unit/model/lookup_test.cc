@@ -1,6 +1,6 @@
 #include <memory>
 
-#include "model/snapshot.h"
+#include "model/topic_view.h"
 #include "support/catch.h"
 
 namespace lookup_test {

@@ -13,7 +13,7 @@
 
 #include "base/time.h"
 #include "model/listed_topics.h"
-#include "model/snapshot.h"
+#include "model/namespace_view.h"
 #include "topics/topic_record.h"
 
 namespace tidemark::inventory {

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/url.h"
-#include "model/snapshot.h"
 #include "pulsar/cluster_responses.h"
 
 namespace tidemark::inventory {

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "model/snapshot.h"
 #include "poller/inventory/options.h"
 #include "poller/inventory/topology.h"
 #include "topics/topic_record.h"

@@ -10,7 +10,6 @@
 
 #include "base/result.h"
 #include "model/exchange.h"
-#include "model/snapshot.h"
 #include "poller/inventory/topology.h"
 #include "pulsar/paths.h"
 

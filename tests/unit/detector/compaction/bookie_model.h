@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "model/snapshot.h"
+#include "model/bookie_view.h"
 
 namespace tidemark::testing {
 

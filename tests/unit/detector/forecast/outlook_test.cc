@@ -8,7 +8,6 @@
 #include "detector/forecast/forecast.h"
 #include "model/cause.h"
 #include "model/results/forecast.h"
-#include "model/snapshot.h"
 #include "support/catch.h"
 #include "support/evaluate.h"
 #include "unit/builders/cluster_builder.h"
