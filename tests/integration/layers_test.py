@@ -8,49 +8,39 @@ import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
-# Each folder in lib/ is a module. It is one library, and each of its subfolders with a CMakeLists.txt is another.
-LIBRARY_FOLDERS = [
-    path.parent for path in sorted((ROOT / "lib").rglob("CMakeLists.txt")) if "tidemark_library(" in path.read_text()
-]
-FOLDER_OF = {folder.name: folder for folder in [*LIBRARY_FOLDERS, ROOT / "daemon"]}
-MODULE_OF = {
-    library: folder.relative_to(ROOT).as_posix().removeprefix("lib/").split("/")[0]
-    for library, folder in FOLDER_OF.items()
-}
+# Each folder in lib/ is a module, and one library.
+FOLDER_OF = {path.parent.name: path.parent for path in [*ROOT.glob("lib/*/CMakeLists.txt"), ROOT / "daemon/CMakeLists.txt"]}
 
 # A module may depend only on modules in earlier layers.
-MODULE_LAYERS = [
+LAYERS = [
     {"base"},
     {"http", "model"},
     {"config", "pulsar", "sim"},
+    {"topics"},
     {"history"},
     {"poller", "detector"},
-    {"advice", "cleanup", "exporter"},
-    {"report"},
+    {"plan", "exporter"},
+    {"advice", "cleanup"},
+    {"report", "monitor"},
+    {"web"},
     {"daemon"},
 ]
-LAYER_OF_MODULE = {module: layer for layer, modules in enumerate(MODULE_LAYERS) for module in modules}
-
-# The same holds for libraries, both within a module and between modules.
-LAYERS = [
-    {"base"},
-    {"async", "formats"},
-    {"http", "model"},
-    {"config"},
-    {"pulsar", "bookie", "results", "retention", "sim"},
-    {"history"},
-    {"inventory", "recording", "state_file", "detector"},
-    {"collect", "cleanup", "advice", "exporter"},
-    {"prometheus_reader"},
-    {"report"},
-    {"daemon"},
-]
-LAYER_OF = {library: layer for layer, libraries in enumerate(LAYERS) for library in libraries}
+LAYER_OF = {module: layer for layer, modules in enumerate(LAYERS) for module in modules}
 ALL = set(LAYER_OF)
 
-# Only these libraries and files may use Asio and coroutines.
-NETWORK = {"async", "http", "collect", "prometheus_reader", "daemon"}
+# Within a module, only these files may include a header with the prefix.
+UPPER_PARTS = {
+    "model/results/": ("lib/model/results/",),
+    "history/state_file/": ("lib/history/state_file/",),
+    "poller/collect/": ("lib/poller/collect/", "lib/poller/prometheus_reader/"),
+    "poller/prometheus_reader/": ("lib/poller/prometheus_reader/",),
+}
+
+# Only these modules and files may use Asio and coroutines.
+NETWORK = {"http", "monitor", "web", "daemon"}
 NETWORK_FILES = (
+    "lib/poller/collect/",
+    "lib/poller/prometheus_reader/",
     "lib/sim/http_",
     "lib/cleanup/admin_api.",
     "lib/cleanup/function_registry.",
@@ -58,10 +48,10 @@ NETWORK_FILES = (
     "lib/cleanup/bookies/bookie_reader.",
 )
 RESTRICTED_LIBRARIES = {
-    "async": NETWORK | {"sim", "cleanup"},
-    "http": NETWORK,
+    "http": NETWORK | {"poller", "sim", "cleanup"},
     "sim": {"daemon"},
-    "detector": {"cleanup", "advice", "report", "daemon"},
+    "cleanup": {"daemon"},
+    "detector": {"plan", "cleanup", "advice", "report", "monitor", "web", "daemon"},
 }
 
 # Header prefix -> the libraries that may include it.
@@ -70,36 +60,36 @@ HEADERS = {
     "fmt/": ALL,
     "sys/": ALL,
     "boost/algorithm/apply_permutation.hpp": {"detector"},
-    "boost/algorithm/string/replace.hpp": {"model"},
+    "boost/algorithm/string/replace.hpp": ALL,
     "boost/asio": NETWORK,
-    "boost/beast": {"async", "http", "sim"},
-    "boost/crc.hpp": {"sim", "state_file"},
-    "boost/container/": {"detector", "formats", "history"},
+    "boost/beast": {"http", "sim"},
+    "boost/crc.hpp": {"history", "sim"},
+    "boost/container/": {"base", "detector", "history"},
     "boost/container_hash/": {"exporter"},
-    "boost/flyweight.hpp": {"history"},
-    "boost/interprocess/streams/": {"cleanup"},
+    "boost/flyweight.hpp": {"topics"},
+    "boost/interprocess/streams/": {"plan"},
     "boost/mp11/": {"model"},
     "boost/pending/disjoint_sets.hpp": {"advice"},
-    "boost/pfr/": {"model", "results"},
-    "boost/unordered/": {"history", "inventory"},
+    "boost/pfr/": {"model"},
+    "boost/unordered/": {"poller", "topics"},
     "boost/url": {"base"},
     "boost/version.hpp": {"http"},
     "spdlog/": {"base"},
     "re2/": {"base"},
-    "yaml-cpp/": {"config", "http", "cleanup"},
+    "yaml-cpp/": {"config", "http", "plan"},
     "crypt.h": {"http"},
     "google/protobuf/": {"history"},
     "netinet/": {"http"},
-    "rapidjson/": {"formats"},
-    "utf8proc.h": {"formats"},
+    "rapidjson/": {"base"},
+    "utf8proc.h": {"base"},
     "prometheus/": {"exporter"},
     "CLI/": {"daemon"},
-    "openssl/": {"formats", "http"},
-    "zlib.h": {"formats", "http"},
-    "simdjson.h": {"formats"},
+    "openssl/": {"base", "http"},
+    "zlib.h": {"base", "http"},
+    "simdjson.h": {"base"},
     "xxhash.h": {"pulsar"},
     "xxh_x86dispatch.h": {"pulsar"},
-    "zstd.h": {"state_file"},
+    "zstd.h": {"history"},
 }
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)', re.M)
@@ -108,8 +98,7 @@ COMMENT_OR_STRING = re.compile(r'//[^\n]*|/\*.*?\*/|R"\(.*?\)"|"(?:\\.|[^"\\\n])
 
 def library_of(path):
     """Returns the library that a file belongs to. `path` is written as in an #include."""
-    first, second, *_ = path.split("/")
-    return second if FOLDER_OF.get(second) == ROOT / "lib" / first / second else first
+    return path.split("/")[0]
 
 
 def sources_by_library():
@@ -124,14 +113,8 @@ def sources_by_library():
 SOURCES_OF = sources_by_library()
 
 
-def modules_allow(module, used):
-    return used == module or LAYER_OF_MODULE[used] < LAYER_OF_MODULE[module]
-
-
 def may_use(library, used):
-    if used not in ALL or not modules_allow(MODULE_OF[library], MODULE_OF[used]):
-        return False
-    return LAYER_OF[used] < LAYER_OF[library] and library in RESTRICTED_LIBRARIES.get(used, ALL)
+    return used in ALL and LAYER_OF[used] < LAYER_OF[library] and library in RESTRICTED_LIBRARIES.get(used, ALL)
 
 
 def declared_dependencies(cmake):
@@ -153,6 +136,10 @@ def source_violations(library, declared, path, text):
                 yield f"{path}: {library} may not include {header}"
             elif used not in declared and library != "daemon":
                 yield f"{path}: add {used} to DEPS"
+            elif used == "http" and header != "http/spawn.h" and not uses_network:
+                yield f"{path}: this file may not include {header}"
+        elif any(header.startswith(part) and not path.startswith(users) for part, users in UPPER_PARTS.items()):
+            yield f"{path}: this file may not include {header}"
     if not uses_network and re.search(r"\bco_(await|return|yield)\b", COMMENT_OR_STRING.sub("", text)):
         yield f"{path}: {library} may not use coroutines"
 
@@ -193,13 +180,15 @@ def test_library_follows_the_dependency_rules(library):
         ("exporter", "", '#include "advice/a.h"', "may not include advice"),
         ("exporter", "", '#include "cleanup/c.h"', "may not include cleanup"),
         ("exporter", "", '#include "report/r.h"', "may not include report"),
-        ("collect", "", '#include "detector/d.h"', "may not include detector"),
+        ("poller", "", '#include "detector/d.h"', "may not include detector"),
         ("detector", "", '#include "poller/inventory/i.h"', "may not include poller"),
         ("advice", "", '#include "cleanup/c.h"', "may not include cleanup"),
         ("pulsar", "", '#include "config/c.h"', "may not include config"),
-        ("inventory", "", '#include "poller/collect/c.h"', "may not include poller/collect"),
-        ("base", "", '#include "base/formats/f.h"', "may not include base/formats"),
-        ("model", "tidemark_library(model DEPS base)", '#include "base/formats/f.h"', "add formats to DEPS"),
+        ("poller", "", '#include "poller/collect/c.h"', "may not include poller/collect"),
+        ("poller", "tidemark_library(poller DEPS http)", '#include "http/client/c.h"', "may not include http/client"),
+        ("topics", "", '#include "history/h.h"', "may not include history"),
+        ("plan", "", '#include "advice/a.h"', "may not include advice"),
+        ("web", "", '#include "cleanup/c.h"', "may not include cleanup"),
         ("unlisted", "", "", "add unlisted to LAYERS"),
     ],
 )
@@ -210,7 +199,7 @@ def test_dependency_check_reports_a_library_that_breaks_a_rule(library, cmake, s
 
 def test_no_output_uses_the_topic_row_type():
     users = {library for library, sources in SOURCES_OF.items() if "TopicRow" in "".join(sources.values())}
-    assert users == {"results", "history"}
+    assert users == {"model", "topics", "history"}
 
 
 def test_only_the_command_line_parser_includes_cli11():
@@ -218,10 +207,11 @@ def test_only_the_command_line_parser_includes_cli11():
     assert users == ["command_line.cc"]
 
 
-def test_the_programs_share_code_only_through_the_shared_folder():
+def test_the_programs_share_code_only_through_cli_and_sources():
+    own = {"cleanup": ("cleanup",), "commands": ("commands", "server"), "server": ("server",)}
     crossing = set()
     for path, text in SOURCES_OF["daemon"].items():
-        allowed = ("daemon/shared/", f"daemon/{path.split('/')[1]}/")
+        allowed = tuple(f"daemon/{folder}/" for folder in ("cli", "sources", *own.get(path.split("/")[1], ())))
         crossing |= {
             (path, header)
             for _, header in INCLUDE.findall(text)
