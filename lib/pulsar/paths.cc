@@ -1,5 +1,7 @@
 #include "pulsar/paths.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <boost/algorithm/string/replace.hpp>
@@ -275,14 +277,14 @@ std::string topic_resource_path(std::string_view topic, std::string_view resourc
   if (model::is_scalable(topic)) return topic_path_under_api(topic, "scalable", resource);
   return topic_path_under_api(topic, topic.starts_with("non-") ? "non-persistent" : "persistent", resource);
 }
-std::string ledger_list_path() { return std::string(kLedgerListPath) + "?print_metadata=true&decode_meta=true"; }
+std::string ledger_list_path() { return fmt::format("{}?print_metadata=true&decode_meta=true", kLedgerListPath); }
 std::string ledger_list_path(int page) { return ledger_list_path() + "&page=" + std::to_string(page); }
 std::optional<int> parse_ledger_page_number(std::string_view path) {
   static const Syntax with_page(R"(.*?[?&]page=(-?\d+).*)");
   return parse_number<int>(with_page.capture(path));
 }
 std::string bookies_registered_path(bool read_only) {
-  return std::string(kListBookiesPath) + (read_only ? "?type=ro" : "?type=rw");
+  return fmt::format("{}?type={}", kListBookiesPath, read_only ? "ro" : "rw");
 }
 bool requests_read_only_bookies(std::string_view registered_path) { return registered_path.ends_with("?type=ro"); }
 
