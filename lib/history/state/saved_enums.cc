@@ -1,6 +1,19 @@
 #include "history/state/saved_enums.h"
 
 namespace tidemark::history {
+namespace {
+
+// Reverses to_saved(). An unknown value becomes the first enumerator. Each enumerator has its own saved number, so
+// there are at most `saved_count` of them.
+template <class Enum, class Saved>
+Enum find_saved(Saved value, int saved_count) {
+  for (int i = 0; i < saved_count; ++i) {
+    if (to_saved(static_cast<Enum>(i)) == value) return static_cast<Enum>(i);
+  }
+  return Enum{};
+}
+
+}  // namespace
 
 state::State to_saved(model::State value) {
   switch (value) {
@@ -32,35 +45,7 @@ state::State to_saved(model::State value) {
   return state::STATE_UNKNOWN;
 }
 
-model::State from_saved(state::State value) {
-  switch (value) {
-    case state::STATE_UNKNOWN:
-      return model::State::kUnknown;
-    case state::STATE_OK:
-      return model::State::kOk;
-    case state::STATE_IDLE:
-      return model::State::kIdle;
-    case state::STATE_SUSPECT:
-      return model::State::kSuspect;
-    case state::STATE_ABANDONED:
-      return model::State::kAbandoned;
-    case state::STATE_UNUSED:
-      return model::State::kUnused;
-    case state::STATE_DELAYED:
-      return model::State::kDelayed;
-    case state::STATE_REWOUND:
-      return model::State::kRewound;
-    case state::STATE_LAGGING:
-      return model::State::kLagging;
-    case state::STATE_STALLED:
-      return model::State::kStalled;
-    case state::STATE_ACK_HOLE:
-      return model::State::kAckHole;
-    case state::STATE_UNACKED_BLOCKED:
-      return model::State::kUnackedBlocked;
-  }
-  return model::State::kUnknown;
-}
+model::State from_saved(state::State value) { return find_saved<model::State>(value, state::State_ARRAYSIZE); }
 
 state::Severity to_saved(model::Severity value) {
   switch (value) {
@@ -75,15 +60,7 @@ state::Severity to_saved(model::Severity value) {
 }
 
 model::Severity from_saved(state::Severity value) {
-  switch (value) {
-    case state::SEVERITY_INFO:
-      return model::Severity::kInfo;
-    case state::SEVERITY_WARNING:
-      return model::Severity::kWarning;
-    case state::SEVERITY_CRITICAL:
-      return model::Severity::kCritical;
-  }
-  return model::Severity::kInfo;
+  return find_saved<model::Severity>(value, state::Severity_ARRAYSIZE);
 }
 
 state::Drain to_saved(model::Drain value) {
@@ -98,17 +75,7 @@ state::Drain to_saved(model::Drain value) {
   return state::DRAIN_NONE;
 }
 
-model::Drain from_saved(state::Drain value) {
-  switch (value) {
-    case state::DRAIN_NONE:
-      return model::Drain::kNone;
-    case state::DRAIN_TTL:
-      return model::Drain::kTtl;
-    case state::DRAIN_EVICTION:
-      return model::Drain::kEviction;
-  }
-  return model::Drain::kNone;
-}
+model::Drain from_saved(state::Drain value) { return find_saved<model::Drain>(value, state::Drain_ARRAYSIZE); }
 
 state::Protection to_saved(model::Protection value) {
   switch (value) {
@@ -141,33 +108,7 @@ state::Protection to_saved(model::Protection value) {
 }
 
 model::Protection from_saved(state::Protection value) {
-  switch (value) {
-    case state::PROTECTION_NONE:
-      return model::Protection::kNone;
-    case state::PROTECTION_SHADOW:
-      return model::Protection::kShadow;
-    case state::PROTECTION_SHADOW_SOURCE:
-      return model::Protection::kShadowSource;
-    case state::PROTECTION_MIGRATED:
-      return model::Protection::kMigrated;
-    case state::PROTECTION_REPLICATED:
-      return model::Protection::kReplicated;
-    case state::PROTECTION_DEAD_LETTER:
-      return model::Protection::kDeadLetter;
-    case state::PROTECTION_FUNCTION:
-      return model::Protection::kFunction;
-    case state::PROTECTION_MAYBE_FUNCTION:
-      return model::Protection::kMaybeFunction;
-    case state::PROTECTION_READER:
-      return model::Protection::kReader;
-    case state::PROTECTION_TOPIC_DELETION:
-      return model::Protection::kTopicDeletion;
-    case state::PROTECTION_MAYBE_REPLICATED:
-      return model::Protection::kMaybeReplicated;
-    case state::PROTECTION_AMQP_QUEUE:
-      return model::Protection::kAmqpQueue;
-  }
-  return model::Protection::kNone;
+  return find_saved<model::Protection>(value, state::Protection_ARRAYSIZE);
 }
 
 }  // namespace tidemark::history
