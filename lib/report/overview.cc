@@ -215,7 +215,7 @@ std::string members_text(const results::Group& group) {
     text += "; reclaimable " + bytes_text(sizes.reclaimable_bytes, sizes.offloaded.reclaimable);
   if (group.silenced > 0) text += fmt::format("; {} silenced", group.silenced);
   if (group.protected_members > 0) text += fmt::format("; {} protected", group.protected_members);
-  if (group.has_one_owner && group.worst.owner) text += "; owner " + *group.worst.owner;
+  if (const std::string owner = group.common_owner(); !owner.empty()) text += "; owner " + owner;
   return text;
 }
 

@@ -9,7 +9,6 @@
 
 #include "plan/removable.h"
 #include "web/endpoints.h"
-#include "web/group_owners.h"
 #include "web/json_values.h"
 #include "web/scope.h"
 
@@ -123,10 +122,10 @@ Row row_with_group_totals(results::Group group) {
   return group;
 }
 
-void write_row(JsonWriter& json, const Row& row, const Owners& owners, TimeMs now) {
+void write_row(JsonWriter& json, const Row& row, TimeMs now) {
   write_subscription(json, row.worst, now, &row.members);
-  json.values("owners", owners | std::views::take(kMaxNamedOwners));
-  json.member("owner_count", std::ssize(owners));
+  json.values("owners", row.owners | std::views::take(kMaxNamedOwners));
+  json.member("owner_count", std::ssize(row.owners));
   json.member("pinned_complete", row.pinned.pinned_complete);
   json.member("frees_bytes", row.frees_bytes());
   json.member("plannable", row.listed > 0);
@@ -191,9 +190,7 @@ http::ServerResponse get_subscriptions(const monitor::PollResult& poll, Query& q
     json.member("not_monitored", describe_unmonitored(*poll.snapshot, {filter.ns, filter.topic}));
     const auto sorted = rows.take_sorted();
     const auto page = std::span(sorted).subspan(std::min(offset, sorted.size()));
-    const auto owners = find_owners(evaluation, filter, page);
-    json.objects("subscriptions", page,
-                 [&](const Row& row) { write_row(json, row, owners.at(&row), evaluation.at_ms); });
+    json.objects("subscriptions", page, [&](const Row& row) { write_row(json, row, evaluation.at_ms); });
   }));
 }
 

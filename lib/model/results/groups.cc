@@ -34,7 +34,7 @@ void add_ages(Group& group, const Subscription& member, TimeMs now) {
 
 void add_member(Group& group, const Subscription& member, bool is_listed, TimeMs now) {
   const bool is_first = group.members.total() == 0;
-  if (!is_first && member.owner != group.worst.owner) group.has_one_owner = false;
+  group.owners.insert(member.owner.get());
   if (is_first || std::is_gt(compare_urgency(member, group.worst))) {
     if (!have_same_state(member, group.worst)) forget_ages(group);
     group.worst = member;

@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -32,6 +33,8 @@ struct Group {
   // Returns the group's name pattern, such as "web-*". For a group with one subscription, returns the subscription's
   // name, unless that name could be mistaken for a pattern.
   std::string_view name() const;
+  // Returns the owner that all members have, or an empty string.
+  std::string common_owner() const { return owners.size() == 1 ? owners.begin()->value_or("") : ""; }
   // Returns the known part of `frees`, or nullopt if there is none.
   std::optional<std::int64_t> frees_bytes() const {
     return frees && (frees->known || frees->bytes > 0) ? std::optional(frees->bytes) : std::nullopt;
@@ -45,7 +48,7 @@ struct Group {
   std::size_t unlisted_idle = 0;
   std::size_t silenced = 0;
   std::size_t protected_members = 0;
-  bool has_one_owner = true;  // all members have the owner of `worst`, or none has an owner
+  std::set<std::optional<std::string>> owners;  // an empty element stands for the members without a known owner
   model::Severity severity = model::Severity::kInfo;
 
   // These four fields and `backlog_age_ms` describe the members that are in the state of `worst`.

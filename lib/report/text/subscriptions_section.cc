@@ -34,7 +34,7 @@ std::vector<std::string> value_cells(const results::Group& group, TimeMs now) {
   // If the broker could not be read, the backlog age is only an estimate, because the stored position can be hours old.
   const std::string at_least = is_unverified(group.worst) ? "~ " : ">= ";
   const std::string bound = has_partial_sums(group.worst) ? ">= " : "";
-  return {group.has_one_owner ? group.worst.owner.value_or("") : "",
+  return {group.common_owner(),
           group.members.total() > 1 ? age_text(group) : age_text(group.worst, now),
           group.backlog_entries ? bound + std::to_string(*group.backlog_entries) : "-",
           group.backlog_age_ms > 0 ? at_least + format_duration(Duration{*group.backlog_age_ms}) : "-",
@@ -101,8 +101,7 @@ TableRow short_row(const results::Group& group) {
     name += fmt::format(" ({})", group.members.total());
   }
   row.names = {name, place_text(group)};
-  const std::string owner = group.has_one_owner ? worst.owner.value_or("") : "";
-  row.values = {owner, rounded_age_text(group),
+  row.values = {group.common_owner(), rounded_age_text(group),
                 size_cell(group, group.pinned.pinned_bytes, group.pinned.pinned_complete)};
 
   if (is_held_by_consumer(worst)) row.notes.push_back("held by " + advice::consumer_identity_text(*worst.holder));

@@ -114,7 +114,7 @@ TEST_CASE("a group counts each subscription and each topic once") {
   const auto& group = groups.at({"t/n", "w-*"});
   CHECK(group.worst.cursor == "w-1");
   CHECK((group.members[State::kAbandoned] == 3 && group.members[State::kIdle] == 1));
-  CHECK((group.silenced == 1 && group.protected_members == 1 && !group.has_one_owner));
+  CHECK((group.silenced == 1 && group.protected_members == 1 && group.owners.size() > 1));
   CHECK(group.severity == model::Severity::kWarning);
   CHECK((group.min_age == Duration{9 * kDay} && group.max_age == Duration{20 * kDay}));
   CHECK((group.bounded && !group.estimated));
@@ -128,7 +128,7 @@ TEST_CASE("a group counts each subscription and each topic once") {
 
   // The filter leaves out "w-2", which then keeps most of the first partition.
   const auto owned = find_groups(evaluation, {{.owner = "team"}}).at({"t/n", "w-*"});
-  CHECK((owned.members.total() == 1 && owned.has_one_owner && owned.topics == 1));
+  CHECK((owned.members.total() == 1 && owned.owners.size() == 1 && owned.topics == 1));
   CHECK(owned.pinned.reclaimable_bytes == 10 + 1000);
 }
 
