@@ -93,11 +93,8 @@ void follow_traffic(const topics::TopicRecord& record, results::TopicTotals& tot
   if (known.acknowledged_cause != Cause::kUnread) stored.estimated = stored[known.acknowledged_cause];
 
   // Three decimals pack into few bytes.
-  const auto in_bytes = [&](float rate) {
-    return std::round(to_bytes_per_second(rate, message_bytes.value_or(0)) * 1000) / 1000;
-  };
-  totals.published_bytes_per_second = in_bytes(record.rate_in);
-  totals.dispatched_bytes_per_second = in_bytes(record.rate_out);
+  const double published = to_bytes_per_second(record.rate_in, message_bytes.value_or(0));
+  totals.published_bytes_per_second = std::round(published * 1000) / 1000;
 }
 
 }  // namespace

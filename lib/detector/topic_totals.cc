@@ -36,7 +36,6 @@ void add_traffic(const model::TopicView& topic, results::TopicTotals& totals) {
   const auto message_size = topic.bytes_per_message().value_or(0);
   totals.published_bytes_per_second = to_bytes_per_second(topic.rate_in, message_size);
   for (const auto& cursor : topic.cursors) {
-    totals.dispatched_bytes_per_second += to_bytes_per_second(cursor.load.rate_out, message_size);
     if (cursor.kind == model::CursorKind::kSubscription) totals.consumers += cursor.consumers.value_or(0);
   }
 }

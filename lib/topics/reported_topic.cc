@@ -181,14 +181,11 @@ void ReportedTopic::update_backlog_floors(const pulsar::BrokerStatsTopic* before
 
 void ReportedTopic::store_traffic(const pulsar::BrokerStatsTopic& response) {
   std::int64_t most_entries = 0;
-  double dispatched = 0;
   for (const pulsar::BrokerStatsSubscription& subscription : response.subscriptions) {
     most_entries = std::max(most_entries, subscription.backlog_entries);
-    dispatched += std::max(0.0, subscription.load.rate_out);
   }
   constexpr double kMaxRate = std::numeric_limits<float>::max();
   rate_in = static_cast<float>(std::clamp(response.rate_in, 0.0, kMaxRate));
-  rate_out = static_cast<float>(std::min(dispatched, kMaxRate));
   backlog_seconds = topics::backlog_seconds(
       {response.rate_in, response.messages_in, response.bytes_in, response.backlog_bytes}, most_entries);
   backlog_bytes = std::max<std::int64_t>(0, response.backlog_bytes);

@@ -168,7 +168,6 @@ struct ReportedTopic {
   float unacknowledged_span_seconds = 0;  // see the function of this name in inspection_signs.h
   float backlog_seconds = 0;              // of the largest backlog; see in_flight.h
   float rate_in = 0;
-  float rate_out = 0;  // the sum over all subscriptions
   // Hash of the topic's JSON in the latest broker stats, to skip decoding it while it is unchanged.
   pulsar::Fingerprint fingerprint;
   std::int64_t backlog_bytes = 0;  // never negative

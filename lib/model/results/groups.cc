@@ -19,12 +19,11 @@ bool have_same_state(const Subscription& a, const Subscription& b) {
 void forget_ages(Group& group) {
   group.min_age = group.max_age = std::nullopt;
   group.backlog_age_ms = std::nullopt;
-  group.bounded = group.estimated = false;
+  group.estimated = false;
 }
 
 void add_ages(Group& group, const Subscription& member, TimeMs now) {
   group.backlog_age_ms = std::max(group.backlog_age_ms, member.backlog_age_ms.get());
-  group.bounded = group.bounded || member.age.evidence_kind == model::EvidenceKind::kBounded;
   group.estimated = group.estimated || member.age.confirmed_since_ms;
   if (const auto age = age_to_display(member, now)) {
     group.min_age = std::min(group.min_age.value_or(*age), *age);

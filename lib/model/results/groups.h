@@ -51,10 +51,9 @@ struct Group {
   std::set<std::optional<std::string>> owners;  // an empty element stands for the members without a known owner
   model::Severity severity = model::Severity::kInfo;
 
-  // These four fields and `backlog_age_ms` describe the members that are in the state of `worst`.
+  // These three fields and `backlog_age_ms` describe the members that are in the state of `worst`.
   std::optional<Duration> min_age;
   std::optional<Duration> max_age;
-  bool bounded = false;    // at least one member may be older than its reported age
   bool estimated = false;  // the age of at least one member is an unconfirmed estimate
 
   std::optional<std::int64_t> backlog_entries;

@@ -66,7 +66,6 @@ PinnedTotals PinnedTotals::of_topic(const Topic& topic, std::span<const CursorVe
     return is_reclaimable(merged != nullptr ? *merged : cursor);
   };
   PinnedTotals sum;
-  bool has_reclaimable = false;
   // A verdict's `topic_reclaimable_bytes` ignores the other partitions, whose state can add or keep a subscription.
   bool removes_more = false;
   bool keeps_more = false;
@@ -81,7 +80,6 @@ PinnedTotals PinnedTotals::of_topic(const Topic& topic, std::span<const CursorVe
       keeps_more = keeps_more || is_reclaimable(cursor);
       continue;
     }
-    has_reclaimable = true;
     removes_more = removes_more || !is_reclaimable(cursor);
     if (last_known_state(cursor) == State::kAbandoned)
       sum.oldest_abandoned_ms = earlier_of(sum.oldest_abandoned_ms, cursor.inactivity.since_ms);
@@ -93,7 +91,6 @@ PinnedTotals PinnedTotals::of_topic(const Topic& topic, std::span<const CursorVe
   } else if (keeps_more && sum.reclaimable_bytes) {
     sum.reclaimable_bytes = sum.offloaded.reclaimable = 0;
   }
-  if (has_reclaimable && !sum.reclaimable_bytes) sum.topics_with_unknown_reclaimable = 1;
   return sum;
 }
 
@@ -103,7 +100,6 @@ PinnedTotals& PinnedTotals::operator+=(const PinnedTotals& other) {
   oldest_abandoned_ms = earlier_of(oldest_abandoned_ms, other.oldest_abandoned_ms);
   add_members(offloaded, other.offloaded);
   pinned_complete = pinned_complete && other.pinned_complete;
-  topics_with_unknown_reclaimable += other.topics_with_unknown_reclaimable;
   stale_topics += other.stale_topics;
   return *this;
 }

@@ -64,10 +64,9 @@ struct TopicTotals {
   // The most disk space that headers can take in data whose number of entries is unknown. disk_bytes() omits it.
   std::int64_t max_uncounted_header_bytes = 0;
 
-  // Consumers and byte rates cover only loaded topics. The rates are estimated from the average message size.
+  // Consumers and the byte rate cover only loaded topics. The rate is estimated from the average message size.
   std::int64_t consumers = 0;
   double published_bytes_per_second = 0;
-  double dispatched_bytes_per_second = 0;
 
   TopicTotals& operator+=(const TopicTotals& other);
 };
@@ -93,10 +92,9 @@ struct PinnedTotals {
   // Bytes freed by removing all reclaimable subscriptions; see model::is_reclaimable().
   std::optional<std::int64_t> reclaimable_bytes;
   OffloadedSum offloaded;
-  OptionalTime oldest_abandoned_ms;                 // last activity of the oldest reclaimable abandoned subscription
-  bool pinned_complete = true;                      // false if the pinned bytes of an unhealthy cursor are unknown
-  std::size_t topics_with_unknown_reclaimable = 0;  // topics with subscriptions to delete but unknown reclaimable bytes
-  std::size_t stale_topics = 0;                     // topics with a durable cursor whose stats are out of date
+  OptionalTime oldest_abandoned_ms;  // last activity of the oldest reclaimable abandoned subscription
+  bool pinned_complete = true;       // false if the pinned bytes of an unhealthy cursor are unknown
+  std::size_t stale_topics = 0;      // topics with a durable cursor whose stats are out of date
 
   // Returns the totals for one topic or partition. Its cursors pin overlapping data, so the largest value counts, not
   // the sum. For a partition, also pass `subscriptions`, merged over all partitions and sorted by name. They are needed

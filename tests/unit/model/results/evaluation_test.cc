@@ -292,7 +292,7 @@ TEST_CASE("totals count the bytes that several cursors pin once, and a partition
   CHECK(ns.pinned.reclaimable_bytes == 900);
   CHECK((ns.pinned.offloaded.pinned == 300 && ns.pinned.offloaded.reclaimable == 200));
   CHECK(ns.pinned.oldest_abandoned_ms == kNow - 20 * kDay);
-  CHECK((ns.pinned.pinned_complete && ns.pinned.topics_with_unknown_reclaimable == 0 && ns.pinned.stale_topics == 0));
+  CHECK((ns.pinned.pinned_complete && ns.pinned.stale_topics == 0));
   CHECK((ns.subscriptions.by_state[State::kAbandoned] == 3 && ns.subscriptions.by_state.total() == 4));
   CHECK((ns.subscriptions.muted[State::kAbandoned] == 1 && ns.subscriptions.muted.total() == 1));
   CHECK(ns.subscriptions.connected == 1);
@@ -301,8 +301,7 @@ TEST_CASE("totals count the bytes that several cursors pin once, and a partition
 
   const auto& all = evaluation.totals();
   CHECK((all.pinned.pinned_bytes == 5000 && all.pinned.reclaimable_bytes == 900));
-  CHECK(
-      (!all.pinned.pinned_complete && all.pinned.topics_with_unknown_reclaimable == 1 && all.pinned.stale_topics == 1));
+  CHECK((!all.pinned.pinned_complete && all.pinned.stale_topics == 1));
   CHECK(all.subscriptions.by_state[State::kAbandoned] == 4);
 }
 

@@ -117,7 +117,7 @@ TEST_CASE("a group counts each subscription and each topic once") {
   CHECK((group.silenced == 1 && group.protected_members == 1 && group.owners.size() > 1));
   CHECK(group.severity == model::Severity::kWarning);
   CHECK((group.min_age == Duration{9 * kDay} && group.max_age == Duration{20 * kDay}));
-  CHECK((group.bounded && !group.estimated));
+  CHECK_FALSE(group.estimated);
   CHECK(group.backlog_entries == 5);
   CHECK(group.pinned.pinned_bytes == 1000 + 1000 + 5000);
   CHECK(group.pinned.reclaimable_bytes == 1000 + 1000);
