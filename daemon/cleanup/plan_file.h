@@ -2,8 +2,8 @@
 
 #include <string>
 
+#include "base/file_stamp.h"
 #include "base/result.h"
-#include "daemon/sources/file_stamp.h"
 #include "model/selection.h"
 #include "plan/plan.h"
 

@@ -9,10 +9,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/file_stamp.h"
 #include "base/result.h"
 #include "config/rule_list.h"
 #include "daemon/sources/daemon_client.h"
-#include "daemon/sources/file_stamp.h"
 #include "daemon/sources/source_names.h"
 #include "daemon/sources/sources.h"
 #include "history/state_file/state_file.h"

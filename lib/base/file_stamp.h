@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string>
 
-namespace tidemark::daemon {
+namespace tidemark {
 
 // Changes when a file is written, replaced, created or deleted, or gets other permissions. All zero for a pipe, which
 // cannot be read again, and for a file that cannot be looked up.
@@ -18,4 +18,4 @@ inline FileStamp stamp_of(const std::string& path) {
   return {static_cast<std::int64_t>(info.st_ino), info.st_size, info.st_ctim.tv_sec, info.st_ctim.tv_nsec};
 }
 
-}  // namespace tidemark::daemon
+}  // namespace tidemark
