@@ -1,12 +1,12 @@
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "base/file_stamp.h"
 #include "base/result.h"
 
 namespace tidemark {
@@ -24,22 +24,8 @@ class FileWatch {
   static void log_failed_reload(const Error& error);
 
  private:
-  // All zero if the path is not a regular file.
-  struct Version {
-    std::uint64_t inode = 0;
-    std::int64_t bytes = 0;
-    std::int64_t modified_seconds = 0;
-    std::int64_t modified_nanoseconds = 0;
-    std::int64_t changed_seconds = 0;  // unlike the modification time, `cp -p` cannot preserve this one
-    std::int64_t changed_nanoseconds = 0;
-
-    bool operator==(const Version&) const = default;
-  };
-
-  static Version read_version(const std::string& path);
-
   std::vector<std::string> paths_;
-  std::vector<Version> versions_;
+  std::vector<FileStamp> versions_;
 };
 
 // A value that comes from files, such as a token or a set of certificates, and follows their changes. Not thread-safe.
