@@ -206,8 +206,7 @@ std::string acknowledgment_instruction(const Situation& situation, const Usage& 
 
 bool are_one_group(CursorRows rows) {
   std::set<std::pair<std::string_view, std::string_view>> groups;
-  for (const Usage* row : rows)
-    groups.emplace(model::namespace_of(row->topic), name_pattern_or_name(row->cursors->largest));
+  for (const Usage* row : rows) groups.emplace(model::namespace_of(row->topic), row->cursors->largest.group);
   return groups.size() == 1;
 }
 

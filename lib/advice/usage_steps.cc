@@ -52,12 +52,16 @@ GrowingGroups find_growing_groups(const results::Evaluation& evaluation) {
   return groups;
 }
 
+// Returns the namespace and the name pattern that the row's subscriptions share.
+std::pair<std::string_view, std::string_view> group_of_row(const Usage& row) {
+  return {model::namespace_of(row.topic), row.cursors->largest.group};
+}
+
 // True if one of the rows that the default plan does not list has a warning.
 bool any_has_warning(const Rows& rows, const GrowingGroups& growing) {
   return std::ranges::any_of(rows, [&](const Usage* row) {
     if (row->problem() == Cause::kLeak) return false;
-    const std::pair group(model::namespace_of(row->topic), name_pattern_or_name(row->cursors->largest));
-    return row->cursors->has_warning() || growing.contains(group);
+    return row->cursors->has_warning() || growing.contains(group_of_row(*row));
   });
 }
 
@@ -66,11 +70,6 @@ bool has_abandoned_backlog(const Usage* row) {
 }
 
 bool is_leak(const Usage* row) { return row->problem() == Cause::kLeak; }
-
-// Returns the namespace and the name pattern that the row's subscriptions share.
-std::pair<std::string_view, std::string_view> group_of_row(const Usage& row) {
-  return {model::namespace_of(row.topic), name_pattern_or_name(row.cursors->largest)};
-}
 
 // Returns the rows of the first groups. A command names each group, and must stay short enough to paste.
 Rows first_groups(const Rows& rows) {
@@ -367,8 +366,7 @@ class StepBuilder {
   Action backlog_step(const Rows& rows, Remedy remedy) const {
     Action step = start_step(*rows.front(), std::move(remedy));
     step.object = label_of(rows);
-    for (const Usage* row : named_rows(rows))
-      step.named_groups.emplace_back(name_pattern_or_name(row->cursors->largest));
+    for (const Usage* row : named_rows(rows)) step.named_groups.emplace_back(row->cursors->largest.group);
     CursorSet cursors;
     Size pinned = rows.front()->cursors->pinned;
     Size held;
@@ -397,7 +395,7 @@ class StepBuilder {
 
     if (step.urgency != Urgency::kNone && at_quota->cursors->quota != nullptr) {
       step.remedy.reason = quota_reason(*at_quota);
-      step.named_groups.emplace_back(name_pattern_or_name(at_quota->cursors->largest));
+      step.named_groups.emplace_back(at_quota->cursors->largest.group);
     } else if (step.outcome && !step.outcome->freed.has_data() && step.benefit == Benefit::kEndsRisk) {
       step.remedy.reason = "This removal frees no space yet, but stops the growth.";
     } else if (!step.outcome && step.remedy.reason.empty() && pinned.topic_bytes > 0) {
@@ -410,8 +408,7 @@ class StepBuilder {
 
   static std::string quota_reason(const Usage& row) {
     const Cursors& cursors = *row.cursors;
-    const std::string_view name =
-        cursors.has_several_names ? name_pattern_or_name(cursors.largest) : cursors.largest.cursor;
+    const std::string_view name = cursors.has_several_names ? cursors.largest.group : cursors.largest.cursor;
     if (blocks_producers(*cursors.quota)) return fmt::format("The backlog of '{}' blocks producers.", name);
     return fmt::format("A backlog quota drops unread messages of '{}'.", name);
   }

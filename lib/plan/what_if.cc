@@ -44,7 +44,7 @@ ExpiringSubscription make_preview_entry(const results::Subscription& subscriptio
   entry.topic_expire = topic_expire;
   entry.topic = results::topic_of(subscription);
   entry.subscription = subscription.cursor;
-  entry.group = subscription.group.empty() ? entry.subscription : subscription.group;
+  entry.group = subscription.group;
   entry.owner = subscription.owner.value_or("");
   entry.state = subscription.state;
   entry.partitions = subscription.partitions.count;

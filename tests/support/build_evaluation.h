@@ -14,6 +14,7 @@
 
 #include "detector/storage/backlog_causes.h"
 #include "detector/topic_totals.h"
+#include "model/name_glob.h"
 #include "model/results/builder.h"
 #include "pulsar/retention/removal.h"
 #include "support/poll.h"
@@ -83,7 +84,10 @@ inline results::Evaluation build_evaluation(std::vector<model::CursorVerdict> cu
   const model::TopicViewList views = sorted(poll.topics);
   std::map<std::string_view, Input> inputs;
   for (const auto& view : views) inputs[view->name].view = view;
-  for (auto& cursor : cursors) inputs[cursor.topic].cursors.push_back(std::move(cursor));
+  for (auto& cursor : cursors) {
+    if (cursor.group.empty()) cursor.group = model::escape_as_glob(cursor.cursor);  // as in every real verdict
+    inputs[cursor.topic].cursors.push_back(std::move(cursor));
+  }
 
   results::Evaluation evaluation;
   evaluation.at_ms = poll.at_ms;

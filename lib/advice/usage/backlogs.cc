@@ -61,7 +61,7 @@ Quotas reached_quotas(const results::Evaluation& evaluation) {
 // Returns the display name, such as "'audit' on shop/orders/created" or "'cache-*' in shop/catalog".
 std::string label_of(const Cursors& cursors) {
   const Subscription& largest = cursors.largest;
-  const std::string_view name = cursors.has_several_names ? name_pattern_or_name(largest) : largest.cursor;
+  const std::string_view name = cursors.has_several_names ? largest.group : largest.cursor;
   if (cursors.has_several_topics) return fmt::format("'{}' in {}", name, model::namespace_of(largest.topic));
   return fmt::format("'{}' on {}", name, model::short_topic_name(results::topic_of(largest)));
 }
@@ -99,7 +99,7 @@ class BacklogFinder {
     const std::pair member(results::topic_of(one), one.cursor);
     const model::Finding* quota = quotas_.contains(member) ? quotas_.at(member) : nullptr;
     const std::optional<Cause> unread = why_unread(evaluation_, one);
-    const results::GroupKey group(model::namespace_of(one.topic), name_pattern_or_name(one));
+    const results::GroupKey group(model::namespace_of(one.topic), one.group);
     const RowKey key{group, one.cause, unread, listed_.lists(one)};
     const auto [entry, is_new] = index_.try_emplace(key, rows_.size());
     if (is_new) {

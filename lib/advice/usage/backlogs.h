@@ -16,12 +16,6 @@ std::vector<Usage> find_backlogs(const Situation& situation);
 // Returns a row for one subscription or one group of similarly named subscriptions. Leaves its members and sizes unset.
 Usage make_unsized_row(const results::Evaluation& evaluation, const results::Group& group);
 
-// Returns the cursor's name pattern, such as "web-*", or its name if it has no pattern. results::GrowthSource::group
-// holds the same value.
-inline std::string_view name_pattern_or_name(const model::CursorVerdict& cursor) {
-  return cursor.group.empty() ? cursor.cursor : std::string_view(cursor.group);
-}
-
 inline bool blocks_producers(const model::Finding& finding) {
   return finding.cause == model::FindingCause::kBlocksProducers;
 }

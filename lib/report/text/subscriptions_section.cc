@@ -128,9 +128,7 @@ std::vector<TableRow> main_rows(std::vector<results::Group> groups, const advice
   constexpr std::size_t kLargestShown = 5;
   constexpr std::size_t kMaxLeaksShown = 10;
   std::ranges::stable_sort(groups, std::greater{}, displayed_bytes);
-  const auto is_named = [&](const results::Group& group) {
-    return advice.named_groups.contains(advice::name_pattern_or_name(group.worst));
-  };
+  const auto is_named = [&](const results::Group& group) { return advice.named_groups.contains(group.worst.group); };
   std::int64_t smallest_job_bytes = INT64_MAX;
   for (const results::Group& group : groups) {
     if (is_idle_job(group) && is_named(group)) smallest_job_bytes = displayed_bytes(group);
@@ -143,7 +141,7 @@ std::vector<TableRow> main_rows(std::vector<results::Group> groups, const advice
     const results::Subscription& worst = group.worst;
     const bool has_warning = group.severity > model::Severity::kInfo;
     const bool is_new_warning = has_warning && warnings.emplace(last_known_state(worst), worst.kind).second;
-    const bool is_new_name = is_named(group) && names.insert(advice::name_pattern_or_name(worst)).second;
+    const bool is_new_name = is_named(group) && names.insert(worst.group).second;
     const bool outranks_job = has_warning && displayed_bytes(group) > smallest_job_bytes;
     const bool fits = rows.size() < (outranks_job ? kMaxLeaksShown : kLargestShown);
     if (fits || is_new_warning || is_new_name) rows.push_back(short_row(group));
