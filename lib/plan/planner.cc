@@ -226,6 +226,29 @@ std::set<std::string_view> namespaces_to_search(const model::Selection& selectio
   return found;
 }
 
+// Counts the skipped subscriptions by reason, as in "The plan skips 3 subscriptions (2 in use, 1 kept)."
+// Returns an empty string if there is none.
+std::string skips_sentence(const Decision& decision) {
+  // Indexed by SkipReason.
+  constexpr std::array<std::string_view, 7> kReasons{"in use",
+                                                     "possibly used in the last hour",
+                                                     "within an expected pause",
+                                                     "kept",
+                                                     "protected",
+                                                     "not read completely",
+                                                     "refused by a check"};
+  std::map<SkipReason, std::size_t> counts;
+  for (const Member& member : decision.skipped) ++counts[member.skip->reason];
+  std::vector<std::string> parts;
+  for (const auto& [reason, count] : counts) {
+    const std::string_view text = kReasons.at(static_cast<std::size_t>(reason));
+    parts.push_back(counts.size() > 1 ? fmt::format("{} {}", count, text) : std::string(text));
+  }
+  if (parts.empty()) return {};
+  return fmt::format("The plan skips {} ({}).", counted(decision.skipped.size(), "subscription"),
+                     fmt::join(parts, ", "));
+}
+
 }  // namespace
 
 Decision decide(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const Request& request) {
@@ -248,27 +271,6 @@ Decision decide(const model::Snapshot& snapshot, const results::Evaluation& eval
     });
   }
   return decision;
-}
-
-std::string skips_sentence(const Decision& decision) {
-  // Indexed by SkipReason.
-  constexpr std::array<std::string_view, 7> kReasons{"in use",
-                                                     "possibly used in the last hour",
-                                                     "within an expected pause",
-                                                     "kept",
-                                                     "protected",
-                                                     "not read completely",
-                                                     "refused by a check"};
-  std::map<SkipReason, std::size_t> counts;
-  for (const Member& member : decision.skipped) ++counts[member.skip->reason];
-  std::vector<std::string> parts;
-  for (const auto& [reason, count] : counts) {
-    const std::string_view text = kReasons.at(static_cast<std::size_t>(reason));
-    parts.push_back(counts.size() > 1 ? fmt::format("{} {}", count, text) : std::string(text));
-  }
-  if (parts.empty()) return {};
-  return fmt::format("The plan skips {} ({}).", counted(decision.skipped.size(), "subscription"),
-                     fmt::join(parts, ", "));
 }
 
 std::string describe(const Decision& decision) {

@@ -74,9 +74,6 @@ struct Decision {
 // `snapshot` must be the one that `evaluation` was made from.
 Decision decide(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const Request& request);
 
-// Counts the skipped subscriptions by reason, as in "The plan skips 3 subscriptions (2 in use, 1 kept)."
-// Returns an empty string if there is none.
-std::string skips_sentence(const Decision& decision);
 // Says how many subscriptions the plan lists, what their removal frees, and what it skips.
 std::string describe(const Decision& decision);
 

@@ -26,6 +26,4 @@ inline void append_number(std::string& out, double number) {
   }
 }
 
-inline void append_number(std::string& out, std::int64_t number) { append_chars(out, number); }
-
 }  // namespace tidemark::formats

@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "advice/cursor_remedies.h"
-#include "advice/usage/backlogs.h"
 #include "advice/young_subscriptions.h"
 #include "base/units.h"
 #include "detector/naming/naming.h"
