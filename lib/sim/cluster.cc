@@ -26,10 +26,4 @@ Reply SimulatedCluster::reply(model::Target target, std::string_view name, const
   return reply;
 }
 
-std::vector<std::string> SimulatedCluster::bookie_names() const {
-  std::vector<std::string> names;
-  for (const auto& bookie : world_.bookies().list()) names.push_back(bookie.address());
-  return names;
-}
-
 }  // namespace tidemark::sim

@@ -26,7 +26,6 @@ class SimulatedCluster {
   // Sends a request to the broker or bookie `name`, such as "broker-0:8080". The status is 0 if that node is down or
   // unknown. Tests override reply() to inject faults.
   virtual Reply reply(model::Target target, std::string_view name, const Query& query);
-  std::vector<std::string> bookie_names() const;
 
   World& world() { return world_; }
   const World& world() const { return world_; }

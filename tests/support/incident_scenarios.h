@@ -10,8 +10,29 @@
 
 #include "sim/clients/clients.h"
 #include "sim/scenarios/scenario_builder.h"
+#include "support/rare_scenarios.h"
 
 namespace tidemark::sim {
+
+// For the `base` "orders", local_name() returns the topic name "orders-0" and scenario_name() returns "orders". If
+// `clean` is true, they name the scenario's fault-free variant: "orders-clean-0" and "orders_clean".
+inline std::string local_name(const std::string& base, bool clean) { return base + (clean ? "-clean-0" : "-0"); }
+inline std::string scenario_name(const std::string& base, bool clean) { return clean ? base + "_clean" : base; }
+
+// Marks a subscription as replicated and writes one marker per second between the times `begins` and `ends`.
+inline Client marker_writer(const std::string& topic, const std::string& subscription, TimeMs begins, TimeMs ends) {
+  return make_topic_client({topic, subscription}, 0,
+                           [=, written_ms = TimeMs{0}](const ClientContext& c) mutable -> TimeMs {
+                             constexpr std::int64_t kMarkerBytes = 60;
+                             if (c.now < begins) return begins;
+                             if (c.now >= ends) return kNever;
+                             if (auto* found = c.subscription()) found->replicated = true;
+                             if (written_ms != 0)
+                               c.topic.write_markers((c.now - written_ms) / 1000, kMarkerBytes, written_ms, c.at);
+                             written_ms = c.now;
+                             return c.now + c.world.step_length().count();
+                           });
+}
 
 // Simulates two clients that leave subscriptions behind: a load test that creates many at once, and a daily job that
 // creates one per run. For comparison, each is also simulated in a variant that unsubscribes correctly.

@@ -9,6 +9,52 @@
 
 namespace tidemark::sim {
 
+inline constexpr int kRemoteSubnet = 40;
+inline constexpr int kFaultySubnet = 50;
+
+// A connected service that alternates between consuming normally and acknowledging nothing.
+inline Client pausing_service(const SubscriptionSpec& spec, int consumers, Duration works_for, Duration pauses_for,
+                              std::uint64_t seed) {
+  return make_topic_client(spec, seed, [=, working = false](const ClientContext& c) mutable -> TimeMs {
+    if (!c.connected()) c.connect_many(consumers, kFaultySubnet);
+    working = !working;
+    for (auto& consumer : c.subscription()->consumers) consumer.ack_mode = working ? AckMode::kAll : AckMode::kNone;
+    const auto half = (working ? works_for : pauses_for).count() / 2;
+    return c.now + half + c.random.between(0, half);
+  });
+}
+
+// A service that is stuck on one message key. It leaves its five oldest entries unacknowledged for `slow_for`, and
+// acknowledges the later entries that it has received.
+inline Client slow_key_service(const SubscriptionSpec& spec, int consumers, Duration slow_for, std::uint64_t seed) {
+  return make_topic_client(spec, seed, [=, caught_up_ms = TimeMs{0}](const ClientContext& c) mutable -> TimeMs {
+    constexpr std::int64_t kSlowEntries = 5;
+    if (!c.connected()) {
+      c.connect_many(consumers, kFaultySubnet, AckMode::kNone);
+      caught_up_ms = c.now;
+    } else if (c.topic.loaded()) {
+      const auto& cursor = c.subscription()->cursor;
+      const bool done = c.now - caught_up_ms >= slow_for.count();
+      if (done) caught_up_ms = c.now;
+      c.topic.ack_range(c.spec.subscription, cursor.mark_delete_index() + (done ? 0 : kSlowEntries),
+                        cursor.read_index(), c.at);
+    }
+    return c.now + 300'000;
+  });
+}
+
+// A geo-replicator whose connection to the remote cluster fails periodically.
+inline Client geo_replicator(const std::string& topic, const std::string& remote_cluster, Duration up_for,
+                             Duration down_for, std::uint64_t seed) {
+  const auto cursor = std::string(SimSubscription::kReplicatorPrefix) + remote_cluster;
+  return make_topic_client({topic, cursor, "replicator"}, seed, [=](const ClientContext& c) -> TimeMs {
+    c.subscribe();
+    if (c.connected()) return c.disconnect_until(c.now + down_for.count());
+    c.connect("remote", kRemoteSubnet);
+    return c.next_time_with_jitter(up_for);
+  });
+}
+
 struct RetirementPlan {
   TimeMs at = 0;  // Time at which the consumers disconnect.
   int consumers = 1;

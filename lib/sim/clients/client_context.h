@@ -14,8 +14,6 @@ namespace tidemark::sim {
 // Each kind of simulated consumer has its own subnet. These values are the second octet of its IP address.
 inline constexpr int kServiceSubnet = 20;
 inline constexpr int kTemporarySubnet = 30;
-inline constexpr int kRemoteSubnet = 40;
-inline constexpr int kFaultySubnet = 50;
 
 // The data passed to a simulated client each time it runs. Changes to `spec` and `random` persist between runs.
 struct ClientContext {

@@ -92,45 +92,6 @@ Client one_shot_consumer(const SubscriptionSpec& spec, const OneShotSchedule& pl
   });
 }
 
-Client pausing_service(const SubscriptionSpec& spec, int consumers, Duration works_for, Duration pauses_for,
-                       std::uint64_t seed) {
-  return make_topic_client(spec, seed, [=, working = false](const ClientContext& c) mutable -> TimeMs {
-    if (!c.connected()) c.connect_many(consumers, kFaultySubnet);
-    working = !working;
-    for (auto& consumer : c.subscription()->consumers) consumer.ack_mode = working ? AckMode::kAll : AckMode::kNone;
-    const auto half = (working ? works_for : pauses_for).count() / 2;
-    return c.now + half + c.random.between(0, half);
-  });
-}
-
-Client slow_key_service(const SubscriptionSpec& spec, int consumers, Duration slow_for, std::uint64_t seed) {
-  return make_topic_client(spec, seed, [=, caught_up_ms = TimeMs{0}](const ClientContext& c) mutable -> TimeMs {
-    constexpr std::int64_t kSlowEntries = 5;
-    if (!c.connected()) {
-      c.connect_many(consumers, kFaultySubnet, AckMode::kNone);
-      caught_up_ms = c.now;
-    } else if (c.topic.loaded()) {
-      const auto& cursor = c.subscription()->cursor;
-      const bool done = c.now - caught_up_ms >= slow_for.count();
-      if (done) caught_up_ms = c.now;
-      c.topic.ack_range(c.spec.subscription, cursor.mark_delete_index() + (done ? 0 : kSlowEntries),
-                        cursor.read_index(), c.at);
-    }
-    return c.now + 300'000;
-  });
-}
-
-Client geo_replicator(const std::string& topic, const std::string& remote_cluster, Duration up_for, Duration down_for,
-                      std::uint64_t seed) {
-  const auto cursor = std::string(SimSubscription::kReplicatorPrefix) + remote_cluster;
-  return make_topic_client({topic, cursor, "replicator"}, seed, [=](const ClientContext& c) -> TimeMs {
-    c.subscribe();
-    if (c.connected()) return c.disconnect_until(c.now + down_for.count());
-    c.connect("remote", kRemoteSubnet);
-    return c.next_time_with_jitter(up_for);
-  });
-}
-
 Client stop_publishers(const std::string& topic, TimeMs at, std::optional<Duration> unload_after) {
   return make_topic_client({topic}, 0, [=](const ClientContext& c) -> TimeMs {
     if (c.now < at) return at;
@@ -141,20 +102,6 @@ Client stop_publishers(const std::string& topic, TimeMs at, std::optional<Durati
     c.topic.remove_publishers();
     return unload_after ? c.now + unload_after->count() : kNever;
   });
-}
-
-Client marker_writer(const std::string& topic, const std::string& subscription, TimeMs begins, TimeMs ends) {
-  return make_topic_client({topic, subscription}, 0,
-                           [=, written_ms = TimeMs{0}](const ClientContext& c) mutable -> TimeMs {
-                             constexpr std::int64_t kMarkerBytes = 60;
-                             if (c.now < begins) return begins;
-                             if (c.now >= ends) return kNever;
-                             if (auto* found = c.subscription()) found->replicated = true;
-                             if (written_ms != 0)
-                               c.topic.write_markers((c.now - written_ms) / 1000, kMarkerBytes, written_ms, c.at);
-                             written_ms = c.now;
-                             return c.now + c.world.step_length().count();
-                           });
 }
 
 Client cluster_operator(Duration restart_every, Duration unload_every, std::uint64_t seed) {

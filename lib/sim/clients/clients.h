@@ -49,23 +49,8 @@ Client periodic_job(const SubscriptionSpec& spec, Duration period, Duration offs
 // A consumer that subscribes, reads for a while and never uses that subscription again.
 Client one_shot_consumer(const SubscriptionSpec& spec, const OneShotSchedule& plan, std::uint64_t seed);
 
-// A connected service that alternates between consuming normally and acknowledging nothing.
-Client pausing_service(const SubscriptionSpec& spec, int consumers, Duration works_for, Duration pauses_for,
-                       std::uint64_t seed);
-
-// A service that is stuck on one message key. It leaves its five oldest entries unacknowledged for `slow_for`, and
-// acknowledges the later entries that it has received.
-Client slow_key_service(const SubscriptionSpec& spec, int consumers, Duration slow_for, std::uint64_t seed);
-
-// A geo-replicator whose connection to the remote cluster fails periodically.
-Client geo_replicator(const std::string& topic, const std::string& remote_cluster, Duration up_for, Duration down_for,
-                      std::uint64_t seed);
-
 // Removes the topic's publishers at time `at`, and optionally unloads the topic later.
 Client stop_publishers(const std::string& topic, TimeMs at, std::optional<Duration> unload_after);
-
-// Marks a subscription as replicated and writes one marker per second between the times `begins` and `ends`.
-Client marker_writer(const std::string& topic, const std::string& subscription, TimeMs begins, TimeMs ends);
 
 // Performs rolling broker restarts and unloads random bundles. An interval of 0 disables that operation.
 Client cluster_operator(Duration restart_every, Duration unload_every, std::uint64_t seed);

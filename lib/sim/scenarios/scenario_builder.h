@@ -24,11 +24,6 @@ class ScenarioBuilder {
     return "persistent://" + ns + '/' + local;
   }
 
-  // For the `base` "orders", local_name() returns the topic name "orders-0" and scenario_name() returns "orders". If
-  // `clean` is true, they name the scenario's fault-free variant: "orders-clean-0" and "orders_clean".
-  static std::string local_name(const std::string& base, bool clean) { return base + (clean ? "-clean-0" : "-0"); }
-  static std::string scenario_name(const std::string& base, bool clean) { return clean ? base + "_clean" : base; }
-
   // Returns a random time in the 12 hours that start `number` days from now.
   TimeMs random_time_on_day(std::int64_t number) { return world_.now() + number * kDay + random_.between(0, kDay / 2); }
 

@@ -146,8 +146,8 @@ TEST_CASE("responses depend on the seed but not on how often the simulation is a
       all += cluster.get(model::Target::kBroker, owner, path + "stats").body;
       all += cluster.get(model::Target::kBroker, owner, path + "internalStats").body;
     }
-    for (const auto& name : cluster.bookie_names()) {
-      all += cluster.get(model::Target::kBookie, name, "/metrics").body;
+    for (const auto& bookie : cluster.world().bookies().list()) {
+      all += cluster.get(model::Target::kBookie, bookie.address(), "/metrics").body;
     }
     return all;
   };
@@ -233,7 +233,7 @@ TEST_CASE("the topic owner deletes a subscription only if it has no consumers") 
 TEST_CASE("the admin API switches a bookie between read-only and writable") {
   test::VirtualClock clock(kStart);
   test::TestCluster cluster(coarse(), clock);
-  const auto bookie = cluster.bookie_names().front();
+  const auto bookie = cluster.world().bookies().list().front().address();
   const auto put = [&](std::string_view body) {
     return cluster.reply(model::Target::kBookie, bookie, {"/api/v1/bookie/state/readonly", "PUT", body}).status;
   };
