@@ -17,7 +17,6 @@ std::vector<std::string> plan_summary(const Plan& plan);
 
 // Renders the editable plan file that tidemark-cleanup applies.
 void write_plan_yaml(const Plan& plan, std::ostream& out);
-std::string plan_yaml(const Plan& plan);
 
 // Renders a JSON object with the array `groups`, and the arrays `remove` and `skipped`. These two have one entry per
 // subscription of a topic or partition.

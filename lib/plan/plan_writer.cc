@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <set>
-#include <sstream>
 #include <string_view>
 #include <vector>
 
@@ -258,12 +257,6 @@ remove:{}
   out << "\n";
   for (const auto& line : plan.notes.comments) out << "# " + formats::escape_unprintable(line) + "\n";
   out << "end_of_plan: true\n";
-}
-
-std::string plan_yaml(const Plan& plan) {
-  std::ostringstream out;
-  write_plan_yaml(plan, out);
-  return std::move(out).str();
 }
 
 std::string plan_json(const Plan& plan) {

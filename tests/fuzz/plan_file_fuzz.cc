@@ -3,6 +3,7 @@
 
 #include "fuzz/fuzz.h"
 #include "plan/plan_formats.h"
+#include "support/plan_yaml.h"
 
 namespace plan = tidemark::plan;
 using tidemark::fuzz::require;

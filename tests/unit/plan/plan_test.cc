@@ -11,6 +11,7 @@
 #include "plan/safeguards.h"
 #include "support/build_evaluation.h"
 #include "support/catch.h"
+#include "support/plan_yaml.h"
 #include "unit/builders/selectors.h"
 #include "unit/report/samples.h"
 
