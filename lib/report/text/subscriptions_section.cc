@@ -69,7 +69,7 @@ TableRow full_row(const results::Group& group, TimeMs now) {
 
 // True if deleting the group's subscriptions frees at least half of the bytes that they keep from being deleted.
 bool frees_half_of_pinned_bytes(const results::Group& group) {
-  return group.frees_bytes >= group.pinned.pinned_bytes.value_or(0) / 2;
+  return group.frees_bytes() >= group.pinned.pinned_bytes.value_or(0) / 2;
 }
 
 // Formats a backlog's age in one unit, such as "9 days". It is a lower bound, so it is rounded down.
