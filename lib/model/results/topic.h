@@ -12,6 +12,10 @@
 #include "model/results/forecast.h"
 #include "model/results/totals.h"
 
+namespace tidemark::model {
+struct TopicView;
+}
+
 namespace tidemark::results {
 
 // The teams that are responsible for a topic's data (not the owning broker). A name is empty if the team is unknown.
