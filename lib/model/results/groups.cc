@@ -19,12 +19,11 @@ bool have_same_state(const Subscription& a, const Subscription& b) {
 void forget_ages(Group& group) {
   group.min_age = group.max_age = std::nullopt;
   group.backlog_age_ms = std::nullopt;
-  group.bounded = group.estimated = false;
+  group.estimated = false;
 }
 
 void add_ages(Group& group, const Subscription& member, TimeMs now) {
   group.backlog_age_ms = std::max(group.backlog_age_ms, member.backlog_age_ms.get());
-  group.bounded = group.bounded || member.age.evidence_kind == model::EvidenceKind::kBounded;
   group.estimated = group.estimated || member.age.confirmed_since_ms;
   if (const auto age = age_to_display(member, now)) {
     group.min_age = std::min(group.min_age.value_or(*age), *age);
@@ -34,7 +33,7 @@ void add_ages(Group& group, const Subscription& member, TimeMs now) {
 
 void add_member(Group& group, const Subscription& member, bool is_listed, TimeMs now) {
   const bool is_first = group.members.total() == 0;
-  if (!is_first && member.owner != group.worst.owner) group.has_one_owner = false;
+  group.owners.insert(member.owner.get());
   if (is_first || std::is_gt(compare_urgency(member, group.worst))) {
     if (!have_same_state(member, group.worst)) forget_ages(group);
     group.worst = member;

@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "advice/cursor_remedies.h"
-#include "advice/usage/backlogs.h"
 #include "advice/young_subscriptions.h"
 #include "base/units.h"
 #include "detector/naming/naming.h"
@@ -34,7 +33,7 @@ std::vector<std::string> value_cells(const results::Group& group, TimeMs now) {
   // If the broker could not be read, the backlog age is only an estimate, because the stored position can be hours old.
   const std::string at_least = is_unverified(group.worst) ? "~ " : ">= ";
   const std::string bound = has_partial_sums(group.worst) ? ">= " : "";
-  return {group.has_one_owner ? group.worst.owner.value_or("") : "",
+  return {group.common_owner(),
           group.members.total() > 1 ? age_text(group) : age_text(group.worst, now),
           group.backlog_entries ? bound + std::to_string(*group.backlog_entries) : "-",
           group.backlog_age_ms > 0 ? at_least + format_duration(Duration{*group.backlog_age_ms}) : "-",
@@ -70,7 +69,7 @@ TableRow full_row(const results::Group& group, TimeMs now) {
 
 // True if deleting the group's subscriptions frees at least half of the bytes that they keep from being deleted.
 bool frees_half_of_pinned_bytes(const results::Group& group) {
-  return group.frees_bytes >= group.pinned.pinned_bytes.value_or(0) / 2;
+  return group.frees_bytes() >= group.pinned.pinned_bytes.value_or(0) / 2;
 }
 
 // Formats a backlog's age in one unit, such as "9 days". It is a lower bound, so it is rounded down.
@@ -101,8 +100,7 @@ TableRow short_row(const results::Group& group) {
     name += fmt::format(" ({})", group.members.total());
   }
   row.names = {name, place_text(group)};
-  const std::string owner = group.has_one_owner ? worst.owner.value_or("") : "";
-  row.values = {owner, rounded_age_text(group),
+  row.values = {group.common_owner(), rounded_age_text(group),
                 size_cell(group, group.pinned.pinned_bytes, group.pinned.pinned_complete)};
 
   if (is_held_by_consumer(worst)) row.notes.push_back("held by " + advice::consumer_identity_text(*worst.holder));
@@ -129,9 +127,7 @@ std::vector<TableRow> main_rows(std::vector<results::Group> groups, const advice
   constexpr std::size_t kLargestShown = 5;
   constexpr std::size_t kMaxLeaksShown = 10;
   std::ranges::stable_sort(groups, std::greater{}, displayed_bytes);
-  const auto is_named = [&](const results::Group& group) {
-    return advice.named_groups.contains(advice::name_pattern_or_name(group.worst));
-  };
+  const auto is_named = [&](const results::Group& group) { return advice.named_groups.contains(group.worst.group); };
   std::int64_t smallest_job_bytes = INT64_MAX;
   for (const results::Group& group : groups) {
     if (is_idle_job(group) && is_named(group)) smallest_job_bytes = displayed_bytes(group);
@@ -144,7 +140,7 @@ std::vector<TableRow> main_rows(std::vector<results::Group> groups, const advice
     const results::Subscription& worst = group.worst;
     const bool has_warning = group.severity > model::Severity::kInfo;
     const bool is_new_warning = has_warning && warnings.emplace(last_known_state(worst), worst.kind).second;
-    const bool is_new_name = is_named(group) && names.insert(advice::name_pattern_or_name(worst)).second;
+    const bool is_new_name = is_named(group) && names.insert(worst.group).second;
     const bool outranks_job = has_warning && displayed_bytes(group) > smallest_job_bytes;
     const bool fits = rows.size() < (outranks_job ? kMaxLeaksShown : kLargestShown);
     if (fits || is_new_warning || is_new_name) rows.push_back(short_row(group));
