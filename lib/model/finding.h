@@ -30,6 +30,8 @@
 
 namespace tidemark::model {
 
+struct ConsumerIdentity;
+
 // An acknowledgment hole: unacknowledged entries that are followed by acknowledged ones.
 struct AckHoleDetails {
   Position first;  // start of the first acknowledgment hole

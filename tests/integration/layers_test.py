@@ -9,7 +9,9 @@ import pytest
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 # Each folder in lib/ is a module, and one library.
-FOLDER_OF = {path.parent.name: path.parent for path in [*ROOT.glob("lib/*/CMakeLists.txt"), ROOT / "daemon/CMakeLists.txt"]}
+FOLDER_OF = {
+    path.parent.name: path.parent for path in [*ROOT.glob("lib/*/CMakeLists.txt"), ROOT / "daemon/CMakeLists.txt"]
+}
 
 # A module may depend only on modules in earlier layers.
 LAYERS = [
