@@ -126,7 +126,7 @@ void Checkpointer::add_recent_damage(history::StateSnapshot& snapshot) const {
   snapshot.omissions = omissions_;
 }
 
-StateDamage Checkpointer::recent_damage() const {
+web::StateDamage Checkpointer::recent_damage() const {
   const TimeMs now = context_.clock.now();
   return {.was_damaged = is_within(kReportDamageFor, damage_found_ms_, now),
           .omitted_histories = is_within(kReportDamageFor, omissions_.last_ms, now) ? omissions_.topics : 0};
