@@ -50,10 +50,6 @@ enum class Benefit : std::uint8_t {
 
 // A remedy for some rows of disk usage, or for a problem of the whole cluster.
 struct Action {
-  // True if following the step is expected to free its data from the disks that need the space.
-  bool is_reliable() const {
-    return outcome && !outcome->stays_on_disks() && outcome->obstacle != detector::Obstacle::kUnevenData;
-  }
   std::optional<Category> category() const { return data ? std::optional(category_of(*data)) : std::nullopt; }
 
   std::string_view cause;  // the problem that the action addresses, as named in JSON output
@@ -72,8 +68,9 @@ struct Action {
   // The forecast for the most urgent disk after this action. Set only while space is short, and `outcome` is promised.
   std::optional<results::DiskForecast> disk_after = {};
   std::vector<std::string> named_groups = {};  // the subscription names or name patterns that the remedy names
-  bool leaves_no_risk = false;                 // see leaves_no_disk_risk(); set only with Benefit::kEndsRisk
-  bool is_essential = false;                   // shown even when the list of actions is shortened
+  bool is_reliable = false;     // the step is expected to free its data from the disks that need the space
+  bool leaves_no_risk = false;  // see leaves_no_disk_risk(); set only with Benefit::kEndsRisk
+  bool is_essential = false;    // shown even when the list of actions is shortened
 };
 
 inline constexpr std::string_view kRemovalLoses =

@@ -40,7 +40,7 @@ bool needs_more_space(const Situation& situation, const std::vector<Action>& act
   return std::ranges::none_of(actions, [&](const Action& action) {
     const bool ends_risk = action.category() && action.benefit == Benefit::kEndsRisk;
     const bool keeps_wanted_data = action.loss < Loss::kKeptData;
-    const bool is_reliable_enough = has_time || action.is_reliable();
+    const bool is_reliable_enough = has_time || action.is_reliable;
     return ends_risk && keeps_wanted_data && is_reliable_enough;
   });
 }
@@ -79,7 +79,7 @@ bool is_enough(const Action& action) {
   if (action.urgency == Urgency::kOutage) return true;
   // If adding space is urgent, it ranks before the steps for the data that fills the disks.
   if (action.benefit == Benefit::kAddsSpace) return action.urgency == Urgency::kNone;
-  return action.leaves_no_risk && action.is_reliable();
+  return action.leaves_no_risk && action.is_reliable;
 }
 
 // Chooses the actions that a shortened list shows: the urgent ones, and then a few more until one is enough. `actions`
@@ -139,22 +139,27 @@ struct HeadlinePromise {
   const Action* step = nullptr;  // the step that has this outcome, if any
 };
 
-// Returns the outcome of removing the listed subscriptions without a consumer. If a step removes some, it is that
-// step's outcome, provided that it frees nearly as much. A report thus never has two figures for one removal.
+// Returns the outcome of removing the listed subscriptions without a consumer, if a plan can free nearly all that
+// they hold. If a step removes some, it is that step's outcome. A report thus never has two figures for one removal.
 std::optional<HeadlinePromise> promise_of_headline(const Situation& situation, const Advice& advice) {
   constexpr double kNearlyAll = 0.9;
-  model::Selection::Members members;
+  CursorSet cursors;
   for (const Usage& row : advice.usage.rows) {
     if (category_of(row.problem()) != Category::kNoConsumer || !row.cursors || !row.is_listed) continue;
-    for (const auto& [topic, name] : row.cursors->members) members[std::string(topic)].add(model::escape_as_glob(name));
+    cursors.insert(row.cursors->members.begin(), row.cursors->members.end());
   }
-  if (members.empty()) return std::nullopt;
   const auto size_of = [](const auto& freed) { return static_cast<double>(freed.bytes + freed.after_rollover_bytes); };
-  const model::FreedStorage all = situation.decide({.members = std::move(members)}).frees;
+  const model::FreedStorage all = freed_without(situation, cursors);
   if (size_of(all) == 0) return std::nullopt;
   const auto step = std::ranges::find_if(
       advice.actions, [](const Action& one) { return one.is_essential && one.remedy.effect == Effect::kRemoves; });
-  if (step == advice.actions.end()) return HeadlinePromise{outcome_of(situation, all)};
+  if (step == advice.actions.end()) {
+    model::Selection selection;
+    for (const auto& [topic, name] : cursors) selection.members[std::string(topic)].add(model::escape_as_glob(name));
+    const model::FreedStorage planned = situation.decide(std::move(selection)).frees;
+    if (size_of(planned) < kNearlyAll * size_of(all)) return std::nullopt;
+    return HeadlinePromise{outcome_of(situation, planned)};
+  }
   if (!step->outcome || size_of(step->outcome->freed) < kNearlyAll * size_of(all)) return std::nullopt;
   return HeadlinePromise{*step->outcome, &*step};
 }

@@ -353,14 +353,26 @@ class StepBuilder {
     return step;
   }
 
-  // Replaces `cursors` with those that the plan of the step's command lists, and returns what it frees. A plan that can
-  // free nothing before a wait is over says nothing about the size afterward.
-  model::FreedStorage freed_by_plan(const Action& step, const Rows& rows, CursorSet& cursors) const {
-    const plan::Decision decision = situation_.decide(step.remedy.selection);
-    cursors.clear();
-    for (const plan::Member& member : decision.listed) cursors.emplace(member.topic, member.name);
-    const bool is_premature = !decision.frees.has_data() && must_wait(decision, rows);
-    return cursors.empty() || is_premature ? model::kUnknownSize : decision.frees;
+  // Sets what the step frees and achieves. For a removal, that is the result of its command's plan.
+  void predict_backlog_step(const Rows& rows, CursorSet cursors, Action& step) const {
+    const bool removes = step.remedy.effect == Effect::kRemoves;
+    const plan::Decision decision = removes ? situation_.decide(step.remedy.selection) : plan::Decision{};
+    const bool is_planned = !decision.listed.empty() && (decision.frees.has_data() || !must_wait(decision, rows));
+    if (is_planned) {
+      cursors.clear();
+      for (const plan::Member& member : decision.listed) cursors.emplace(member.topic, member.name);
+    }
+    const model::FreedStorage freed = is_planned ? decision.frees : freed_without(situation_, cursors);
+    detector::AssumedCleanup cleanup;
+    cleanup.is_removed = [&](const model::CursorVerdict& cursor) { return contains(cursors, cursor); };
+    if (freed != model::kUnknownSize) cleanup.freed_bytes = freed.disk_bytes;
+    if (cleanup.freed_bytes && removes) step.outcome = outcome_of(situation_, freed);
+    predict_benefit(cleanup, step);
+    if (!removes || is_planned) return;
+    // A removal that no plan can make yet is ranked by its later effect, but promises nothing.
+    step.outcome.reset();
+    step.frees_bytes.reset();
+    step.disk_after.reset();
   }
 
   Action backlog_step(const Rows& rows, Remedy remedy) const {
@@ -385,13 +397,7 @@ class StepBuilder {
     step.held_bytes = std::max(held.disk_bytes, pinned.disk_bytes);
     step.urgency = quota_urgency(*at_quota);
 
-    const model::FreedStorage freed = step.remedy.effect == Effect::kRemoves ? freed_by_plan(step, rows, cursors)
-                                                                             : freed_without(situation_, cursors);
-    detector::AssumedCleanup cleanup;
-    cleanup.is_removed = [&](const model::CursorVerdict& cursor) { return contains(cursors, cursor); };
-    if (freed != model::kUnknownSize) cleanup.freed_bytes = freed.disk_bytes;
-    if (cleanup.freed_bytes && step.remedy.effect == Effect::kRemoves) step.outcome = outcome_of(situation_, freed);
-    predict_benefit(cleanup, step);
+    predict_backlog_step(rows, std::move(cursors), step);
 
     if (step.urgency != Urgency::kNone && at_quota->cursors->quota != nullptr) {
       step.remedy.reason = quota_reason(*at_quota);
@@ -450,6 +456,8 @@ class StepBuilder {
   // Sets what the step frees, and whether it ends the risk, if `cleanup` is its result.
   void predict_benefit(const detector::AssumedCleanup& cleanup, Action& step) const {
     const Effect effect = step.remedy.effect;
+    const std::optional<detector::RemovalOutcome>& outcome = step.outcome;
+    step.is_reliable = outcome && !outcome->stays_on_disks() && outcome->obstacle != detector::Obstacle::kUnevenData;
     const bool needs_broker_to_write = effect == Effect::kReleases && step.category() != Category::kDeleted;
     if (effect == Effect::kUnknown || (needs_broker_to_write && writes_fail_)) return;
     if (effect != Effect::kInvestigates) step.frees_bytes = cleanup.freed_bytes;

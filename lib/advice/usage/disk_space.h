@@ -35,7 +35,7 @@ inline bool contains(const CursorSet& cursors, const model::CursorVerdict& curso
   return cursors.contains({results::topic_of(cursor), cursor.cursor});
 }
 
-// Returns what is freed once `cursors` have caught up. For a removal, ask the planner.
+// Returns what is freed once `cursors` have caught up or are gone. Only the planner says what a plan frees.
 model::FreedStorage freed_without(const Situation& situation, const CursorSet& cursors);
 
 // Calls detector::predict_removal() for the situation's bookies.

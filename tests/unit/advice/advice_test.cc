@@ -69,7 +69,7 @@ TEST_CASE("the step for a leak has the outcome of its removal") {
   CHECK(step.data == Cause::kLeak);
   CHECK(step.remedy.effect == Effect::kRemoves);
   CHECK(step.benefit == Benefit::kEndsRisk);
-  CHECK(step.is_reliable());
+  CHECK(step.is_reliable);
   const detector::RemovalOutcome& outcome = step.outcome.value();
   CHECK(outcome.freed.bytes == 60 * kGb);
   CHECK(step.frees_bytes == outcome.freed.disk_bytes);
@@ -83,7 +83,7 @@ TEST_CASE("a step promises no disk usage if the compaction threshold may keep it
   const AdvisedScan scan(cluster);
   const Action step = scan.steps_for(Category::kNoConsumer).at(0);
   CHECK(step.outcome.value().obstacle == detector::Obstacle::kThresholdMaySkip);
-  CHECK_FALSE(step.is_reliable());
+  CHECK_FALSE(step.is_reliable);
   CHECK_FALSE(step.disk_after);
   CHECK(std::ranges::count(scan.result.actions, Benefit::kAddsSpace, &Action::benefit) == 1);
 }
@@ -95,7 +95,7 @@ TEST_CASE("a removal is not enough if the fullest bookie may keep its data") {
   const AdvisedScan scan(cluster);
   const Action step = scan.steps_for(Category::kNoConsumer).at(0);
   CHECK(step.outcome.value().obstacle == detector::Obstacle::kUnevenData);
-  CHECK_FALSE(step.is_reliable());
+  CHECK_FALSE(step.is_reliable);
   CHECK_FALSE(step.disk_after);
   CHECK(std::ranges::count(scan.result.actions, Benefit::kAddsSpace, &Action::benefit) == 1);
 }
