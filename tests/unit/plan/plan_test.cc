@@ -120,6 +120,7 @@ TEST_CASE("the plan shows a risk for a group if removing any of its subscription
   }
   SECTION("the broker would delete the topic") {
     topic.cursors.pop_back();
+    cluster.verdicts.pop_back();
     cluster.snapshot.defaults.inactive_topics = {.deletes = true, .when_caught_up = false};
     risk = "will delete the topic with its schema";
   }

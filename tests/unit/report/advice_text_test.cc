@@ -33,6 +33,7 @@ TEST_CASE("the label of a step names two groups, and counts the others if there 
     advice::Usage row{.object = std::string(name), .topic = "persistent://acme/shop/orders"};
     row.cursors.emplace();
     row.cursors->largest.cursor = name;
+    row.cursors->largest.group = name;
     row.cursors->members.emplace(row.topic, name);
     return row;
   };

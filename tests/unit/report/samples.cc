@@ -42,6 +42,7 @@ void add_groups(std::vector<CursorVerdict>& out) {
     leftover.pinned_bytes = 3000;
     leftover.reclaimable_bytes = 100;
     leftover.topic_reclaimable_bytes = 900;
+    testing::set_passed_bytes(leftover, leftover.cursor == "worker-3" ? 100 : 0, 900);
     out.push_back(std::move(leftover));
   }
   out[out.size() - 3].tie = out[out.size() - 2].tie = tie({"worker-1", "worker-2"});

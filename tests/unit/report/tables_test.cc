@@ -59,10 +59,11 @@ TEST_CASE("the table shows groups, subscriptions, other findings and coverage") 
   CHECK(contains(text, "3 abandoned, 1 unused on 2 topics"));
   CHECK_FALSE(contains(text, "worker-1"));  // Group members have no rows of their own.
   const auto billing = line_with(text, {" acme/orders/events ", "billing"});
-  for (const auto* cell : {"abandoned", " 9d ", " 84 ", "5.0 kB", "4.0 kB"}) {
+  for (const auto* cell : {"abandoned", " 9d ", " 84 ", "5.0 kB"}) {
     INFO(billing);
     CHECK(contains(billing, cell));
   }
+  CHECK(billing.ends_with(" -"));  // No plan lists a subscription that is in use on another partition.
   CHECK(contains(text,
                  "no consumer is connected to 1 of 2 partitions. Pins 5.0 kB. Details: abandoned on 1 of 2 partitions; "
                  "owner payments."));

@@ -236,10 +236,10 @@ TEST_CASE("CursorReader returns each verdict unchanged") {
   std::vector cursors{full,
                       verdict("b", "equal-1", State::kOk),
                       verdict("b", "equal-2", State::kOk),
-                      verdict("b", "no-group"),
+                      verdict("b", "other-group"),
                       verdict("b", "tied-1"),
                       verdict("b", "tied-2")};
-  cursors[3].group.clear();
+  cursors[3].group = "{group:other}";
   cursors[4].tie = cursors[5].tie =
       std::make_shared<model::Tie>(model::Tie{.cursors = {"tied-1", "tied-2"}, .count = 2});
   // Times around the poll time must not change.
@@ -309,7 +309,8 @@ TEST_CASE("namespace totals are correct if a topic of another namespace sorts be
   const auto evaluation = build({verdict("a/b/a", "s"), verdict("a/b/c/d", "s"), verdict("a/b/e", "s")});
   CHECK(evaluation.namespaces().at("a/b").subscriptions.by_state.total() == 2);
   CHECK(evaluation.namespaces().at("a/b/c").subscriptions.by_state.total() == 1);
-  CHECK(subscriptions_of(evaluation, {.ns = "a/b"}) == "a:s e:s");
+  CHECK(subscriptions_of(evaluation, {.ns = "a/b"}) == "a:s d:s e:s");  // as `plan --namespace a/b` selects
+  CHECK(subscriptions_of(evaluation, {.ns = "a/b/c"}) == "d:s");
 }
 
 }  // namespace evaluation_test

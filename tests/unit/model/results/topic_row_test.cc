@@ -96,8 +96,8 @@ TEST_CASE("a packed verdict keeps its group and origin, and a group that equals 
   topic.cursors[1].group = group;
   topic.cursors[1].origin = model::Origin::kPerInstance;
   const results::TopicRow row = packed();
-  CHECK(row.packed_bytes() > named_bytes);
-  CHECK(row.packed_bytes() <= named_bytes + group.size() + 3);  // the rest of the verdict is still shared
+  CHECK((row.packed_bytes() > named_bytes) == (group != "web"));  // a prefix of the name takes no space either
+  CHECK(row.packed_bytes() <= named_bytes + group.size() + 3);    // the rest of the verdict is still shared
 
   results::Topic unpacked;
   row.unpack(kNow, unpacked);
