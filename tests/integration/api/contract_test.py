@@ -55,7 +55,7 @@ def test_api_schema_validation_rejects_an_invalid_object(value):
 
 
 def test_every_served_endpoint_is_specified():
-    sources = "".join(path.read_text() for path in (ROOT / "daemon").rglob("*.cc") if path.parent.name != "cleanup")
+    sources = "".join(path.read_text() for path in [*ROOT.glob("lib/web/*.cc"), *ROOT.glob("daemon/server/*.cc")])
     assert set(re.findall(r'"/api/v1/([a-z/-]+)"', sources)) == set(ENDPOINTS)
 
 
@@ -82,7 +82,7 @@ def test_every_specified_parameter_is_accepted(daemon, endpoint):
 
 @pytest.mark.parametrize("endpoint", JSON_ENDPOINTS)
 def test_error_response_names_the_invalid_parameter(daemon, endpoint):
-    free_text = {"search", "owner", "group", "subscription", "subject", "tenant", "cursor"}
+    free_text = {"search", "candidates_search", "owner", "group", "subscription", "subject", "tenant", "cursor"}
     free_lists = {"keep", "remove"} if endpoint == "plan-command" else {"keep"}
     specified = parameters_of("/api/v1/" + endpoint)
     cases = [("colour", "red")] + [(name, "-1") for name in specified.keys() - free_text - free_lists]

@@ -115,7 +115,9 @@ def test_every_subscription_has_a_topic_page_and_an_explanation(api):
         is_healthy = row["state"] == "ok" and details["explanation"]["summary"].startswith(
             "No problem"
         )  # "ok" also covers old backlogs
-        assert details["explanation"]["evidence"] and bool(details["explanation"]["remedy"]) != is_healthy, details
+        evidence = details["explanation"]["evidence"]
+        will_leak = any(sentence.startswith("Its name is generated") for sentence in evidence)
+        assert evidence and bool(details["explanation"]["remedy"]) == (will_leak or not is_healthy), details
         if row["state"] == "abandoned":
             assert details["history"][-1]["at_ms"] - details["history"][0]["at_ms"] > 7 * DAY_MS
             topic = api.get("topic", topic=row["topic"])

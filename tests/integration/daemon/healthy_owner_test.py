@@ -13,7 +13,7 @@ SELECTORS = {
     "topic": "acme/shop/orders",
     "subscription": "web-.*",
     "group": "web-*",
-    "consumer": "host=secret-host",
+    "consumer": r"metadata\.host=secret-host",
 }
 
 
@@ -52,7 +52,7 @@ def test_scan_lists_the_healthy_subscription_of_an_owner(field, tmp_path):
     assert "Subscriptions of team-orders: 1 ok." in table.out
 
 
-def test_reloaded_owner_and_group_rules_reach_a_topic_whose_stats_do_not_change():
+def test_reloaded_owner_rules_reach_a_topic_whose_stats_do_not_change():
     with healthy_broker() as broker, Daemon(broker.url, poll__healthy_sample_ratio=0) as daemon:
         daemon.wait_states(payroll="ok")
         daemon.wait_polls(4)  # From then on, polls reuse the verdicts.
@@ -63,6 +63,6 @@ def test_reloaded_owner_and_group_rules_reach_a_topic_whose_stats_do_not_change(
         assert get(daemon, "subscriptions?unknown_owner=true")["total"] == 1
         assert get(daemon, "overview")["owners"] == [{"name": "team-orders", "subscriptions": {"ok": 1}}]
 
-        reload(daemon, "origins: [{pattern: '^web-', origin: per_instance, group: shop}]\n")
+        reload(daemon, "owners: []\n")
         cursors = get(daemon, "findings?include=healthy")["cursors"]
-        assert {(row["group"], row["owner"]) for row in cursors} == {("{group:shop}", None), ("payroll", None)}
+        assert {(row["group"], row["owner"]) for row in cursors} == {("web-*", None), ("payroll", None)}

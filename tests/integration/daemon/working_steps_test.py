@@ -63,7 +63,7 @@ def test_headline_promises_no_average(usages, promise):
         assert re.search(promise, headline_of(run("scan", broker.url, *options(settings)).out))
 
 
-@pytest.mark.parametrize("usages, expected", [((88, 80), 0.63), ((88, 22), None)])
+@pytest.mark.parametrize("usages, expected", [((88, 87), 0.63), ((88, 80), None), ((88, 22), None)])
 def test_chart_has_the_figure_of_its_own_disk_or_none(usages, expected):
     with cluster([DailyTopic("orders", gone(), gb=1.2)], *usages) as (broker, bookies, settings):
         with Daemon(broker.url, overrides=settings) as daemon:
