@@ -42,6 +42,9 @@ void add_remedy(const advice::Situation& situation, const results::Group& group,
   const plan::Decision decision = situation.decide(remedy.selection);
   const std::size_t described = group.listed > 0 ? group.listed : static_cast<std::size_t>(group.members.total());
   if (decision.listed.size() != described || !decision.skipped.empty()) out.remedy.push_back(describe(decision));
+  const auto is_recent = [](const plan::Member& one) { return one.skip->reason == plan::SkipReason::kRecentlyUsed; };
+  if (decision.listed.empty() && std::ranges::any_of(decision.skipped, is_recent))
+    out.remedy.back() += " The plan waits an hour, in case a consumer is reconnecting.";
 }
 
 void for_each_member(const results::Evaluation& evaluation, const results::Group& group,
