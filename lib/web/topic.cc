@@ -49,62 +49,42 @@ struct CursorPage {
   std::size_t offset;
 };
 
-// Predicts which ledgers of a topic the broker deletes. The constructor's arguments must outlive the predictor.
-class LedgerDeletionPredictor {
- public:
-  LedgerDeletionPredictor(const model::Snapshot& snapshot, const model::TopicView& view) : view_(view) {
-    topic_.behavior = retention::trim_behavior_for_version(snapshot.version);
-    can_predict_ = retention::fill_trim_inputs(snapshot, view, topic_, view_cursor_indexes_);
-    if (!can_predict_) return;
-    unpinned_ = retention::classify_unpinned_bytes(topic_);
-    oldest_needed_ledger_id_ = retention::oldest_needed_ledger(topic_);
-  }
-
-  // Returns the sorted IDs of the ledgers that are deleted only if these cursors are removed.
-  std::vector<std::int64_t> ledgers_freed_by_removing(const Names& removed) const {
-    if (!can_predict_ || removed.empty()) return {};
-    auto after = topic_;
-    after.durable.clear();
-    for (std::size_t i = 0; i < view_cursor_indexes_.size(); ++i) {
-      if (!removed.contains(view_.cursors[view_cursor_indexes_[i]].name)) after.durable.push_back(topic_.durable[i]);
-    }
-    std::vector<std::int64_t> freed;
-    std::ranges::set_difference(retention::classify_unpinned_bytes(after).deletable_ids, unpinned_.deletable_ids,
-                                std::back_inserter(freed));
-    return freed;
-  }
-
-  // Returns why the broker would keep a ledger even without the reclaimable subscriptions: "pinned" if a cursor needs
-  // the ledger now, "retained" if no cursor does, or "unknown".
-  const char* reason_ledger_is_kept(const model::Ledger& ledger) const {
-    if (!can_predict_) return "unknown";
-    const bool acknowledged = unpinned_.last > 0 && ledger.id == view_.ledgers.list().back().id;
-    return ledger.id < oldest_needed_ledger_id_ || acknowledged ? "retained" : "pinned";
-  }
-
- private:
-  const model::TopicView& view_;
-  retention::Topic topic_;
-  // For each cursor in `topic_.durable`, its index in `view_.cursors`.
-  std::vector<std::size_t> view_cursor_indexes_;
-  bool can_predict_ = false;
-  retention::UnpinnedBytes unpinned_;
-  std::int64_t oldest_needed_ledger_id_ = 0;
-};
-
 void write_ledgers(JsonWriter& json, const model::Snapshot& snapshot, const model::TopicView& view,
                    const Names& removable, const Names& selected) {
-  const LedgerDeletionPredictor deletion_predictor(snapshot, view);
-  const auto reclaimable = deletion_predictor.ledgers_freed_by_removing(removable);
-  const auto freed = deletion_predictor.ledgers_freed_by_removing(selected);
+  retention::Topic topic;
+  topic.behavior = retention::trim_behavior_for_version(snapshot.version);
+  std::vector<std::size_t> cursor_indices;
+  const bool can_predict = retention::fill_trim_inputs(snapshot, view, topic, cursor_indices);
+  const auto unpinned = can_predict ? retention::classify_unpinned_bytes(topic) : retention::UnpinnedBytes{};
+  const std::int64_t oldest_needed_id = can_predict ? retention::oldest_needed_ledger(topic) : 0;
+  // Returns the sorted IDs of the ledgers that are deleted only if these cursors are removed.
+  const auto freed_by_removing = [&](const Names& removed) {
+    std::vector<std::int64_t> ids;
+    if (!can_predict || removed.empty()) return ids;
+    retention::Topic after = topic;
+    after.durable.clear();
+    for (std::size_t i = 0; i < cursor_indices.size(); ++i) {
+      if (!removed.contains(view.cursors[cursor_indices[i]].name)) after.durable.push_back(topic.durable[i]);
+    }
+    std::ranges::set_difference(retention::classify_unpinned_bytes(after).deletable_ids, unpinned.deletable_ids,
+                                std::back_inserter(ids));
+    return ids;
+  };
+  const std::vector<std::int64_t> reclaimable = freed_by_removing(removable);
+  const std::vector<std::int64_t> freed = freed_by_removing(selected);
+  // A ledger that stays even without the reclaimable subscriptions is "pinned" if a cursor needs it now.
+  const auto part_of = [&](const model::Ledger& ledger) -> std::string_view {
+    if (!can_predict) return "unknown";
+    if (std::ranges::binary_search(reclaimable, ledger.id)) return "reclaimable";
+    const bool acknowledged = unpinned.last > 0 && ledger.id == view.ledgers.list().back().id;
+    return ledger.id < oldest_needed_id || acknowledged ? "retained" : "pinned";
+  };
   json.objects("ledgers", view.ledgers.list(), [&](const model::Ledger& ledger) {
     json.member("id", ledger.id);
     json.member("entries", ledger.entries);
     json.member("bytes", ledger.bytes);
     json.member("offloaded", ledger.offloaded);
-    json.member("part", std::ranges::binary_search(reclaimable, ledger.id)
-                            ? "reclaimable"
-                            : deletion_predictor.reason_ledger_is_kept(ledger));
+    json.member("part", part_of(ledger));
     json.member("freed", std::ranges::binary_search(freed, ledger.id));
   });
 }
