@@ -31,14 +31,6 @@ std::string Query::text(std::string_view name) {
   return values.empty() ? "" : values.front();
 }
 
-std::vector<std::string> Query::list(std::string_view name) {
-  const auto value = text(name);
-  std::vector<std::string> items;
-  for (std::size_t begin = 0; begin < value.size(); begin += items.back().size() + 1)
-    items.push_back(value.substr(begin, value.find(',', begin) - begin));
-  return items;
-}
-
 std::size_t Query::count(std::string_view name, std::size_t fallback, std::size_t max) {
   reject_empty(name);
   const auto value = text(name);
@@ -82,8 +74,9 @@ std::string Query::search() { return std::string(trimmed(text("search"))); }
 
 model::StateSet Query::states() {
   model::StateSet states;
-  for (const auto& name : list("state")) {
-    const auto state = model::parse_state_name(name);
+  const std::string names = text("state");
+  for (std::string_view rest = names; !rest.empty();) {
+    const auto state = model::parse_state_name(take_until(rest, ','));
     if (state) states.add(*state);
     if (!state) reject("state", "must be a comma-separated list of cursor states, such as abandoned,unused");
   }

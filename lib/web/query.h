@@ -24,8 +24,6 @@ class Query {
   std::string text(std::string_view name);
   // Returns the values of a parameter that may be repeated.
   std::vector<std::string> repeated(std::string_view name);
-  // Returns the items of a comma-separated value.
-  std::vector<std::string> list(std::string_view name);
   // Returns the parameter as an integer from 0 to `max`, or `fallback` if it is absent or invalid.
   std::size_t count(std::string_view name, std::size_t fallback, std::size_t max);
   // Returns the parameter `name`, which must be "true" or "false", or `fallback` if it is absent or invalid.
