@@ -13,8 +13,10 @@ enum class Audience {
   kAnyone,   // gets results::Evaluation::without_private_consumer_fields(), and no CredentialPaths
 };
 
-// Thread-safe.
-Audience audience_of(const http::ServerRequest& request);
+// A loopback address proves nothing, because a reverse proxy on this host has one too. Thread-safe.
+inline Audience audience_of(const http::ServerRequest& request) {
+  return request.is_authenticated ? Audience::kTrusted : Audience::kAnyone;
+}
 
 // Tells Audience::kAnyone what is missing, and how to get it.
 inline constexpr std::string_view kWithheldConsumerFields =
