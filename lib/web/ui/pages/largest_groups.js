@@ -1,5 +1,5 @@
 // The rows of `tidemark scan`: subscriptions that have a finding, by name group, largest first.
-import { stateBadges } from "../parts/badges.js";
+import { FINDING_STATES, stateBadges } from "../parts/badges.js";
 import { el } from "../parts/element.js";
 import * as format from "../parts/format.js";
 import { card, empty } from "../parts/layout.js";
@@ -21,7 +21,6 @@ import { groupLink, link, muted, namespaceLink, subscriptionLink, topicLink } fr
 /** @import { Api } from "../state/api.js" */
 
 const TITLE = "Largest subscription groups";
-const FINDING_STATES = "abandoned,suspect,unused,idle,stalled,ack_hole,unacked_blocked,lagging,delayed,rewound";
 const ROWS = 8;
 
 /** @param {Api} api */

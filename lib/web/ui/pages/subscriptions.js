@@ -1,4 +1,5 @@
 // The Subscriptions page. The daemon filters, sorts and paginates the list.
+import { FINDING_STATES } from "../parts/badges.js";
 import { el, h } from "../parts/element.js";
 import { chip, filterChips, filterSelect, ownerSelect } from "../parts/filters.js";
 import { findingList } from "../parts/finding_list.js";
@@ -21,20 +22,7 @@ const MAX_ROWS = 10000; // the API's limit for offset
 const GROUP_FINDINGS = 5;
 
 /** @type {Subscription["state"][]} */
-const STATES = [
-  "abandoned",
-  "suspect",
-  "unused",
-  "idle",
-  "stalled",
-  "ack_hole",
-  "unacked_blocked",
-  "lagging",
-  "delayed",
-  "rewound",
-  "unknown",
-  "ok",
-];
+const STATES = [...FINDING_STATES.split(","), "unknown", "ok"];
 
 /** @param {Route} route */
 function filterOf({ params: { search, state, namespace, owner, unknown_owner: unknownOwner, topic, group } }) {

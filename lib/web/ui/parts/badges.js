@@ -8,6 +8,7 @@ import { muted } from "./text.js";
  *   & Partial<Pick<Subscription, "stale" | "members" | "members_in_state">>} HasState
  */
 
+export const FINDING_STATES = "abandoned,suspect,unused,idle,stalled,ack_hole,unacked_blocked,lagging,delayed,rewound";
 const SUSPECT_HINT = "The backlog is old and no recent use is known. Inactivity is not proven.";
 
 /** @type {(tone: string, text: string, title?: string | null) => Content} */
