@@ -29,44 +29,31 @@ std::vector<std::string> names_in_both_lists(const std::vector<std::string>& cur
   return names;
 }
 
-model::FindingCause cause_of_fault(ListFault fault) {
+// Returns the cause and the summary of a finding about `count` topics.
+std::pair<model::FindingCause, std::string> describe_list_fault(ListFault fault, std::size_t count) {
+  using model::FindingCause;
   switch (fault) {
     case ListFault::kNoPartitions:
-      return model::FindingCause::kNoPartitions;
+      return {FindingCause::kNoPartitions, counted(count, "partitioned topic has", "partitioned topics have") +
+                                               " no partitions (never used, or lost)."};
     case ListFault::kMissingPartition:
-      return model::FindingCause::kMissingPartition;
+      return {FindingCause::kMissingPartition,
+              counted(count, "partition is", "partitions are") + " missing from the topic list."};
     case ListFault::kNoPartitionedTopic:
-      return model::FindingCause::kNoPartitionedTopic;
+      return {FindingCause::kNoPartitionedTopic,
+              counted(count, "partition has", "partitions have") +
+                  " no partitioned topic metadata and cannot be discovered by clients."};
     case ListFault::kNoMetadata:
-      return model::FindingCause::kNoMetadata;
-    case ListFault::kNotListed:
-      return model::FindingCause::kNotListed;
+      return {FindingCause::kNoMetadata,
+              counted(count, "listed topic has", "listed topics have") + " no stored metadata."};
     case ListFault::kExcessPartition:
-      break;
-  }
-  return model::FindingCause::kExcessPartition;
-}
-
-std::string summarize_list_fault(ListFault fault, std::size_t count) {
-  switch (fault) {
-    case ListFault::kNoPartitions:
-      return counted(count, "partitioned topic has", "partitioned topics have") +
-             " no partitions (never used, or lost).";
-    case ListFault::kMissingPartition:
-      return counted(count, "partition is", "partitions are") + " missing from the topic list.";
-    case ListFault::kNoPartitionedTopic:
-      return counted(count, "partition has", "partitions have") +
-             " no partitioned topic metadata and cannot be discovered by clients.";
-    case ListFault::kNoMetadata:
-      return counted(count, "listed topic has", "listed topics have") + " no stored metadata.";
-    case ListFault::kExcessPartition:
-      return counted(count, "partition is", "partitions are") +
-             " beyond the partition count and cannot be discovered by clients.";
+      return {FindingCause::kExcessPartition, counted(count, "partition is", "partitions are") +
+                                                  " beyond the partition count and cannot be discovered by clients."};
     case ListFault::kNotListed:
       break;
   }
-  return counted(count, "loaded topic is", "loaded topics are") +
-         " missing from the topic list and will not be found after an unload.";
+  return {FindingCause::kNotListed, counted(count, "loaded topic is", "loaded topics are") +
+                                        " missing from the topic list and will not be found after an unload."};
 }
 
 void report_topic_list_mismatches(const ClusterContext& c, const std::string& ns, const model::NamespaceView& view,
@@ -79,8 +66,7 @@ void report_topic_list_mismatches(const ClusterContext& c, const std::string& ns
         before ? names_in_both_lists(now.topics_with(fault), before->topics_with(fault)) : now.topics_with(fault);
     if (names.empty()) continue;
     auto& finding = out.add_namespace(ns);
-    finding.summary = summarize_list_fault(fault, names.size());
-    finding.cause = cause_of_fault(fault);
+    std::tie(finding.cause, finding.summary) = describe_list_fault(fault, names.size());
     finding.details = {
         {"cause", name_of(finding.cause)},
         {"topics", static_cast<std::int64_t>(names.size())},
