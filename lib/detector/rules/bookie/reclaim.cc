@@ -137,17 +137,10 @@ void add_garbage_finding(const Garbage& garbage, RuleOutput& out) {
   finding.details.emplace_back("estimated", garbage.deleted->estimated);
 }
 
-void check_pending_garbage(const ClusterContext& c, RuleOutput& out) {
+void check_garbage(const ClusterContext& c, RuleOutput& out) {
   for (const model::BookieView& bookie : c.snapshot.bookies) {
     const std::optional<Garbage> garbage = find_garbage(c, bookie);
-    if (garbage && !garbage->stuck) add_garbage_finding(*garbage, out);
-  }
-}
-
-void check_stuck_garbage(const ClusterContext& c, RuleOutput& out) {
-  for (const model::BookieView& bookie : c.snapshot.bookies) {
-    const std::optional<Garbage> garbage = find_garbage(c, bookie);
-    if (garbage && garbage->stuck) add_garbage_finding(*garbage, out);
+    if (garbage && garbage->stuck == (out.rule.id == model::RuleId::kReclaimStuck)) add_garbage_finding(*garbage, out);
   }
 }
 
@@ -161,7 +154,7 @@ extern constexpr Rule kRule{
     .description = "The bookies have not reclaimed released storage yet, or a bookie has suspended compaction.",
     .needs = "One poll.",
     .remedy = kRemedyByCause,
-    .check_cluster = check_pending_garbage,
+    .check_cluster = check_garbage,
 };
 }  // namespace reclaim_pending
 
@@ -174,7 +167,7 @@ extern constexpr Rule kRule{
         "A bookie's disk is full of deleted data that is not being compacted, or its garbage collector has stopped.",
     .needs = "One poll. Data that is deleted while Tidemark runs is first given time for two garbage collections.",
     .remedy = kRemedyByCause,
-    .check_cluster = check_stuck_garbage,
+    .check_cluster = check_garbage,
 };
 }  // namespace reclaim_stuck
 
