@@ -28,38 +28,6 @@ ssize_t retry_interrupted(const auto& call) {
 
 Error damaged_error() { return {Errc::kMalformed, "is damaged"}; }
 
-// Compresses a stream of bytes.
-class Compressor {
- public:
-  using Output = std::function<Result<void>(std::string_view bytes)>;
-
-  explicit Compressor(Output write) : write_(std::move(write)) {
-    if (context_ == nullptr) throw std::bad_alloc();
-    ZSTD_CCtx_setParameter(context_.get(), ZSTD_c_compressionLevel, kCompressionLevel);
-    ZSTD_CCtx_setParameter(context_.get(), ZSTD_c_checksumFlag, 1);
-  }
-
-  Result<void> add(std::string_view bytes) { return compress(bytes, ZSTD_e_continue); }
-  Result<void> finish() { return compress({}, ZSTD_e_end); }
-
- private:
-  Result<void> compress(std::string_view bytes, ZSTD_EndDirective directive) {
-    ZSTD_inBuffer input{bytes.data(), bytes.size(), 0};
-    while (true) {
-      ZSTD_outBuffer output{buffer_.data(), buffer_.size(), 0};
-      const std::size_t unflushed = ZSTD_compressStream2(context_.get(), &output, &input, directive);
-      if (ZSTD_isError(unflushed) != 0) throw std::runtime_error("zstd failed to compress the state file");
-      if (auto written = write_({buffer_.data(), output.pos}); !written) return written;
-      const bool is_done = directive == ZSTD_e_end ? unflushed == 0 : input.pos == input.size;
-      if (is_done) return {};
-    }
-  }
-
-  Output write_;
-  std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context_{ZSTD_createCCtx(), ZSTD_freeCCtx};
-  std::vector<char> buffer_ = std::vector<char>(ZSTD_CStreamOutSize());
-};
-
 // Decompresses a stream of bytes.
 class Decompressor {
  public:
@@ -107,15 +75,31 @@ class Decompressor {
   std::optional<Error> error_;
 };
 
-Result<void> compress_message(const std::function<void(const history::ByteSink&)>& write, Compressor::Output output) {
-  Compressor compressor(std::move(output));
+Result<void> compress_message(const std::function<void(const history::ByteSink&)>& write,
+                              const std::function<Result<void>(std::string_view bytes)>& write_compressed) {
+  const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context{ZSTD_createCCtx(), ZSTD_freeCCtx};
+  if (context == nullptr) throw std::bad_alloc();
+  ZSTD_CCtx_setParameter(context.get(), ZSTD_c_compressionLevel, kCompressionLevel);
+  ZSTD_CCtx_setParameter(context.get(), ZSTD_c_checksumFlag, 1);
+  std::vector<char> buffer(ZSTD_CStreamOutSize());
+  const auto compress = [&](std::string_view bytes, ZSTD_EndDirective directive) -> Result<void> {
+    ZSTD_inBuffer input{bytes.data(), bytes.size(), 0};
+    while (true) {
+      ZSTD_outBuffer output{buffer.data(), buffer.size(), 0};
+      const std::size_t unflushed = ZSTD_compressStream2(context.get(), &output, &input, directive);
+      if (ZSTD_isError(unflushed) != 0) throw std::runtime_error("zstd failed to compress the state file");
+      if (auto written = write_compressed({buffer.data(), output.pos}); !written) return written;
+      const bool is_done = directive == ZSTD_e_end ? unflushed == 0 : input.pos == input.size;
+      if (is_done) return {};
+    }
+  };
   Result<void> added;
   write([&](std::string_view bytes) {
-    added = compressor.add(bytes);
+    added = compress(bytes, ZSTD_e_continue);
     return added.has_value();
   });
   if (!added) return added;
-  return compressor.finish();
+  return compress({}, ZSTD_e_end);
 }
 
 Result<history::StateSnapshot> snapshot_or_error(std::optional<history::StateSnapshot> snapshot,
