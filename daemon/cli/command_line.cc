@@ -101,9 +101,10 @@ CLI::Option* add_nonempty_option(CLI::App& command, const char* name, const char
   return command.add_option(name, value, help)->type_name(type)->check(check_not_empty);
 }
 
-CLI::Option* add_glob_list_option(CLI::App& command, const char* name, std::vector<std::string>& globs,
-                                  const char* help) {
-  return command.add_option(name, globs, help)->type_name("GLOB")->allow_extra_args(false)->take_all();
+// Takes one value per use of the option, so that a URL after it stays positional.
+CLI::Option* add_list_option(CLI::App& command, const char* name, const char* type, std::vector<std::string>& values,
+                             const char* help) {
+  return command.add_option(name, values, help)->type_name(type)->allow_extra_args(false)->take_all();
 }
 
 void add_choice_option(CLI::App& command, const char* name, const std::vector<std::string>& choices, std::string& value,
@@ -156,19 +157,16 @@ CLI::Option* add_prometheus_option(CLI::App& command, ConfigArguments& common) {
 void add_config_options(CLI::App& command, ConfigArguments& common) {
   add_nonempty_option(command, "--config,-c", "FILE", common.config,
                       "YAML configuration file (default: /etc/tidemark/tidemark.yml)");
-  command.add_option("--set", common.sets,
-                     "Set a configuration key, e.g. detect.stuck_after=1h (repeatable)")
-      ->type_name("KEY=VALUE")
-      ->allow_extra_args(false)  // Take one value per --set, so that a URL after it stays positional.
-      ->take_all();
+  add_list_option(command, "--set", "KEY=VALUE", common.sets,
+                  "Set a configuration key, e.g. detect.stuck_after=1h (repeatable)");
   command.add_flag_callback(
       "--verbose,-v", [&common] { common.sets.emplace_back("log.level=debug"); },
       "Log outgoing requests and state changes to standard error");
 }
 
-void add_name_list_option(CLI::App& command, const char* name, const char* type, std::vector<std::string>& values,
-                          const char* help) {
-  command.add_option(name, values, help)->type_name(type)->check(check_not_empty)->allow_extra_args(false)->take_all();
+CLI::Option* add_name_list_option(CLI::App& command, const char* name, const char* type,
+                                  std::vector<std::string>& values, const char* help) {
+  return add_list_option(command, name, type, values, help)->check(check_not_empty);
 }
 
 void add_place_options(CLI::App& command, SelectionArguments& selection) {
@@ -208,14 +206,10 @@ CLI::Option* add_state_option(CLI::App& command, ConfigArguments& common,
 }
 
 CLI::Option* add_daemon_option(CLI::App& command, ConfigArguments& common) {
-  return command
-      .add_option("--daemon", common.daemons,
-                  "Use the history and rules of this `tidemark serve`, or of none with `none`; repeat it for shards "
-                  "(default: $TIDEMARK_DAEMON, or port 10920 on this host)")
-      ->type_name("URL")
-      ->check(check_not_empty)
-      ->allow_extra_args(false)
-      ->take_all();
+  return add_name_list_option(
+      command, "--daemon", "URL", common.daemons,
+      "Use the history and rules of this `tidemark serve`, or of none with `none`; repeat it for shards "
+      "(default: $TIDEMARK_DAEMON, or port 10920 on this host)");
 }
 
 void add_listen_option(CLI::App& command, ConfigArguments& common, std::string_view default_address) {
@@ -297,25 +291,17 @@ void add_options(CLI::App& command, PlanArguments& plan) {
   add_prometheus_option(command, plan.common)->excludes("--from");
   add_daemon_option(command, plan.common)->excludes("--from");
   add_state_option(command, plan.common)->excludes("--from");
-  command
-      .add_option("--include", plan.include,
+  add_list_option(command, "--include", "KIND,...", plan.include,
                   "Also list these protected kinds, for approval: dead-letter, replicated (repeatable)")
-      ->type_name("KIND,...")
-      ->delimiter(',')
-      ->allow_extra_args(false)
-      ->take_all();
+      ->delimiter(',');
   add_nonempty_option(command, "--what-if", "expire=TIME", plan.what_if,
                       "List the subscriptions that this expiration time would delete")
       ->excludes("--include", "--owner");
-  add_glob_list_option(command, "--subscription", plan.selection.subscriptions,
-                       "List only the matching subscriptions, even if they are only idle (repeatable)")
+  add_list_option(command, "--subscription", "GLOB", plan.selection.subscriptions,
+                  "List only the matching subscriptions, even if they are only idle (repeatable)")
       ->excludes("--what-if");
-  command
-      .add_option("--select", plan.selection.members,
+  add_list_option(command, "--select", "PLACE GLOB", plan.selection.members,
                   "Like --subscription, but only on this topic or in this namespace (repeatable)")
-      ->type_name("PLACE GLOB")
-      ->allow_extra_args(false)
-      ->take_all()
       ->excludes("--subscription", "--tenant", "--namespace", "--topic", "--what-if");
   command.add_flag("--skip-in-use", plan.skip_in_use, "Skip a recently used subscription even if it is named exactly")
       ->needs("--subscription");
@@ -553,15 +539,14 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
                "--approve. Skips subscriptions with a risk that the plan does not show, or whose messages cannot be "
                "inspected. Compacts nothing while a bookie is missing")
       ->needs(apply);
-  add_glob_list_option(app, "--approve", arguments.approve,
-                       "Approve only the subscriptions that match GLOB, and ignore the approvals in the plan file. A "
-                       "glob like a group's name, such as 'web-*', means only that group. Other wildcards match "
-                       "only generated names, but a lone '*' matches all (repeatable)")
+  add_list_option(app, "--approve", "GLOB", arguments.approve,
+                  "Approve only the subscriptions that match GLOB, and ignore the approvals in the plan file. A "
+                  "glob like a group's name, such as 'web-*', means only that group. Other wildcards match "
+                  "only generated names, but a lone '*' matches all (repeatable)")
       ->needs("plan");
-  auto* keep = add_glob_list_option(app, "--keep", arguments.keep,
-                                    "Keep the plan's subscriptions with this name, or in this group. With --apply, "
-                                    "store that in Pulsar, so that every later cleanup keeps them too (repeatable)")
-                   ->type_name("NAME")
+  auto* keep = add_list_option(app, "--keep", "NAME", arguments.keep,
+                               "Keep the plan's subscriptions with this name, or in this group. With --apply, "
+                               "store that in Pulsar, so that every later cleanup keeps them too (repeatable)")
                    ->needs("plan");
   auto* reason = add_nonempty_option(app, "--reason", "TEXT", arguments.reason,
                                      "Why --keep keeps them. To let the keeps end, start with 'until YYYY-MM-DD'");
