@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "base/result.h"
-#include "daemon/cli/cluster_settings.h"
 #include "daemon/cli/options.h"
 #include "plan/plan.h"
 

@@ -230,6 +230,15 @@ Result<config::Cluster> chosen_cluster(const config::Settings& settings, const C
   return Error{Errc::kConfig, "--cluster: " + event + "; choose one of " + names};
 }
 
+Result<ClusterSettings> ClusterSettings::load(const ConfigArguments& given) {
+  const ConfigArguments arguments = with_default_config(given);
+  Result<config::Settings> all = load_settings(arguments);
+  if (!all) return all.error();
+  Result<config::Cluster> cluster = chosen_cluster(*all, arguments);
+  if (!cluster) return cluster.error();
+  return ClusterSettings{arguments, std::move(*all), std::move(*cluster)};
+}
+
 std::string connection_options(const ConfigArguments& common) {
   const auto& credentials = common.credentials;
   const auto& oauth2 = credentials.oauth2;

@@ -72,6 +72,16 @@ Result<config::Settings> load_settings(const ConfigArguments& common, bool need_
 // Returns the cluster selected by --cluster, which is optional if only one cluster is configured.
 Result<config::Cluster> chosen_cluster(const config::Settings& settings, const ConfigArguments& common);
 
+// The settings of a command that reads one cluster.
+struct ClusterSettings {
+  // Fails like load_settings() and chosen_cluster().
+  static Result<ClusterSettings> load(const ConfigArguments& given);
+
+  ConfigArguments arguments;  // see with_default_config()
+  config::Settings all;
+  config::Cluster cluster;
+};
+
 // Returns the user's credential options, --daemon, `--set clusters.*` and `--set daemon.*`, such as " --token-file
 // token", to append to a command that Tidemark suggests. The text is shell-quoted and contains no secrets. Bookie
 // settings are omitted, because the plan file stores them.

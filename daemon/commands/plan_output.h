@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "daemon/cli/cluster_settings.h"
+#include "daemon/cli/options.h"
 #include "plan/plan.h"
 
 namespace tidemark::daemon {

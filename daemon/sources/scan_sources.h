@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "daemon/cli/cluster_settings.h"
+#include "daemon/cli/options.h"
 #include "daemon/sources/source_reader.h"
 #include "history/state/state_stream.h"
 #include "poller/inventory/filter.h"

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "daemon/cli/cluster_settings.h"
+#include "daemon/cli/options.h"
 
 namespace tidemark::daemon {
 

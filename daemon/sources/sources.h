@@ -8,7 +8,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "daemon/cli/cluster_settings.h"
+#include "daemon/cli/options.h"
 #include "daemon/sources/source.h"
 
 namespace tidemark::daemon {
