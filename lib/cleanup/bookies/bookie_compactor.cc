@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "base/units.h"
-#include "cleanup/bookies/compaction_guards.h"
 
 namespace tidemark::cleanup {
 namespace {
@@ -16,6 +15,21 @@ using detector::CompactionVerdict;
 
 constexpr const char* kRestartedDuringCompaction =
     "The bookie restarted during the compaction. Find the cause in its log before you compact any bookie again.";
+
+// The guard for forcing or resuming a compaction.
+GuardResult compaction_guard(const detector::CompactionCheck& check) {
+  if (check.is_safe()) return GuardResult::safe();
+  const bool is_unknown =
+      check.verdict == CompactionVerdict::kUnreadable || check.verdict == CompactionVerdict::kUnknownRoom;
+  return is_unknown ? GuardResult::unknown(check.advice) : GuardResult::unsafe(check.advice);
+}
+
+// The guard for removing subscriptions, which can make the bookie compact on its own.
+GuardResult removal_guard(const detector::CompactionCheck& check) {
+  if (check.verdict == CompactionVerdict::kUnreadable) return GuardResult::unknown(check.advice);
+  if (check.compacts_automatically && check.risks_data_loss()) return compaction_guard(check);
+  return GuardResult::safe();
+}
 
 bool has_compacted(const bookie::GarbageCollectorStatus& before, const bookie::GarbageCollectorStatus& now) {
   return now.major_compaction_count > before.major_compaction_count;
