@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "base/name_lookup.h"
+#include "base/sorted.h"
 #include "base/time.h"
 #include "topics/assemble.h"
 

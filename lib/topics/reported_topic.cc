@@ -7,7 +7,7 @@
 #include <limits>
 #include <utility>
 
-#include "base/name_lookup.h"
+#include "base/sorted.h"
 #include "model/names.h"
 #include "topics/in_flight.h"
 #include "topics/storage_growth.h"

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/name_lookup.h"
+#include "base/sorted.h"
 #include "base/time.h"
 #include "model/compact/optional_int64.h"
 #include "model/compact/packed.h"

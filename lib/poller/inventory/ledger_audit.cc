@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-#include "base/name_lookup.h"
+#include "base/sorted.h"
 #include "model/names.h"
 #include "model/version.h"
 

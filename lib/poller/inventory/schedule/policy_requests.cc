@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/name_lookup.h"
+#include "base/sorted.h"
 #include "model/names.h"
 #include "model/policies.h"
 #include "model/version.h"

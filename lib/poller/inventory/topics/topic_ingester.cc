@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "base/name_lookup.h"
+#include "base/sorted.h"
 #include "history/cursor/exported.h"
 #include "model/names.h"
 
