@@ -26,15 +26,11 @@ LabelSet disk_labels(const MetricSource& source, std::string_view bookie, std::s
   return source.cluster.with("bookie", bookie).with("dir", dir);
 }
 
-void export_disk_usage_ratio(Samples& out, const MetricSource& source) {
+template <auto field>
+void export_disk_field(Samples& out, const MetricSource& source) {
   for (const results::BookieDisks& disks : source.evaluation->measured_disks.bookies) {
-    for (const results::Disk& disk : disks.directories) out.add(disk_labels(source, disk.bookie, disk.dir), disk.usage);
-  }
-}
-
-void export_disk_usage_limit(Samples& out, const MetricSource& source) {
-  for (const results::BookieDisks& disks : source.evaluation->measured_disks.bookies) {
-    for (const results::Disk& disk : disks.directories) out.add(disk_labels(source, disk.bookie, disk.dir), disk.limit);
+    for (const results::Disk& disk : disks.directories)
+      out.add(disk_labels(source, disk.bookie, disk.dir), disk.*field);
   }
 }
 
@@ -117,9 +113,9 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
      export_bookie_state},
     {"tidemark_bookie_dir_usage_ratio",
      "Disk usage of a ledger or index directory, from 0 to 1. Index directories have the prefix index: in dir.",
-     export_disk_usage_ratio},
+     export_disk_field<&results::Disk::usage>},
     {"tidemark_bookie_dir_usage_limit_ratio", "Disk usage at which a directory counts as full.",
-     export_disk_usage_limit},
+     export_disk_field<&results::Disk::limit>},
     {"tidemark_bookie_dir_usage_slope_per_second",
      "Expected growth of tidemark_bookie_dir_usage_ratio. Absent if neither the topics nor the history show it.",
      export_disk_usage_slope},

@@ -176,9 +176,8 @@ RenderedMetrics update_cluster_metrics(const std::vector<ClusterMetricsInput>& p
   for (const auto& part : parts) sources.push_back(make_source(part, limits));
   RenderedMetrics out;
   out.text.reserve(previous.text.size() + previous.text.size() / 8);
-  write_families(out, freshness_families(), sources, previous);
-  for (const auto families :
-       {poll_families(), finding_families(), namespace_families(), cursor_families(), bookie_families()}) {
+  for (const auto families : {freshness_families(), poll_families(), finding_families(), namespace_families(),
+                              cursor_families(), bookie_families()}) {
     write_families(out, families, sources, previous);
   }
   return out;

@@ -98,12 +98,9 @@ void export_state_start_time(Samples& out, const MetricSource& source) {
   }
 }
 
-void export_group_reclaimable_bytes(Samples& out, const MetricSource& source) {
-  for (const auto& [key, group] : source.groups) out.add(group.second, group.first.reclaimable_bytes);
-}
-
-void export_group_pinned_bytes(Samples& out, const MetricSource& source) {
-  for (const auto& [key, group] : source.groups) out.add(group.second, group.first.pinned_bytes);
+template <auto field>
+void export_group_field(Samples& out, const MetricSource& source) {
+  for (const auto& [key, group] : source.groups) out.add(group.second, group.first.*field);
 }
 
 void export_group_backlog_age(Samples& out, const MetricSource& source) {
@@ -209,13 +206,13 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      export_individually_acked_entries},
     {"tidemark_group_pinned_bytes",
      "Lower bound on the bytes that the group's subscriptions without a consumer pin. Each topic counts once.",
-     export_group_pinned_bytes},
+     export_group_field<&GroupValues::pinned_bytes>},
     {"tidemark_group_backlog_age_seconds",
      "Lower bound on the age of the oldest unacknowledged message of the group's subscriptions in its worst state.",
      export_group_backlog_age},
     {"tidemark_group_reclaimable_bytes",
      "Bytes freed by a cleanup of the group's inactive subscriptions, while other groups remain.",
-     export_group_reclaimable_bytes},
+     export_group_field<&GroupValues::reclaimable_bytes>},
     {"tidemark_group_reclaimable_offloaded_bytes",
      "Part of tidemark_group_reclaimable_bytes that is in tiered storage. Absent if 0.", export_group_offloaded_bytes},
     {"tidemark_group_subscriptions",
