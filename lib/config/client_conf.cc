@@ -11,6 +11,7 @@
 #include "base/json/sax_reader.h"
 #include "base/syntax.h"
 #include "base/text/base64.h"
+#include "base/tokens.h"
 #include "base/url.h"
 #include "config/string_checks.h"
 
@@ -24,10 +25,7 @@ struct Property {
   bool equals_ignoring_case(const char* word) const { return strcasecmp(value.c_str(), word) == 0; }
 };
 
-std::string trim_property_whitespace(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n\f"), text.size()));
-  return std::string(text.substr(0, text.find_last_not_of(" \t\r\n\f") + 1));
-}
+std::string trim_property_whitespace(std::string_view text) { return std::string(trimmed(text, " \t\r\n\f")); }
 
 std::string unescape_property(std::string_view text) {
   std::string value;

@@ -13,6 +13,7 @@
 #include "base/small_file.h"
 #include "base/text.h"
 #include "base/text/escape.h"
+#include "base/tokens.h"
 #include "poller/prometheus_reader/history_query.h"
 
 namespace tidemark::prometheus_reader {
@@ -24,7 +25,6 @@ namespace asio = boost::asio;
 constexpr std::size_t kMaxResponseBytes = std::size_t{64} << 20;
 
 Result<http::Headers> read_headers(const config::HttpHeaders& configured) {
-  constexpr const char* kWhitespace = " \t\r\n";
   http::Headers headers;
   for (const auto& [name, header] : configured) {
     for (const auto& value : header.values) headers.emplace_back(name, value);
@@ -32,8 +32,7 @@ Result<http::Headers> read_headers(const config::HttpHeaders& configured) {
     for (const auto& file : header.files) {
       auto value = read_small_file(file, "file for header " + name);
       if (!value) return value.error();
-      value->erase(value->find_last_not_of(kWhitespace) + 1);
-      value->erase(0, value->find_first_not_of(kWhitespace));
+      *value = std::string(trimmed(*value));
       if (value->empty() || has_control_character(*value))
         return Error{Errc::kConfig, fmt::format("{}: the file for header {} must be one line", file, name)};
       headers.emplace_back(name, std::move(*value));
