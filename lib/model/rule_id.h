@@ -51,68 +51,71 @@ std::string_view name_of(RuleId rule);
 std::optional<RuleId> parse_rule_name(std::string_view name);
 
 // Tells apart the findings of a rule that has several causes. Each is listed under the first rule that has it.
-enum class FindingCause : std::uint8_t {
-  kNone,
-  // The cursor state `stalled`
-  kOpenTransaction,
-  // held_without_cursor
-  kOpenLedger,
-  kRolloverOverdue,
-  kRetention,
-  kCompacted,
-  kBoundary,
-  kReader,
-  kUnloaded,
-  kPendingTrim,
-  // quota_forecast
-  kBlocksProducers,
-  // policy_audit
-  kInfiniteRetention,
-  kInvalidRetentionPair,
-  kUnboundedBacklog,
-  kApproximateAgeQuota,
-  kBrokerDefaultUnknown,
-  // ttl_retention
-  kAcknowledged,
-  kUnacknowledged,
-  // expiration_ineffective
-  kReloaded,
-  kReplicated,
-  // disk_full_forecast
-  kHeld,
-  kNearLimit,
-  // writable_bookies_low
-  kUnconfirmed,
-  kLedgerCreation,
-  // subscription_count_growth
-  kUntracked,
-  // orphan_ledgers
-  kUncollected,
-  kUnlisted,
-  kUnattributed,
-  kOffloaded,
-  // disk_growth_flat_traffic
-  kPinned,
-  kIdle,
-  kLagging,
-  kReplication,
-  kUnexplained,
-  // reclaim_pending and reclaim_stuck
-  kCompactionSuspended,
-  kGarbage,
-  kReclaiming,
-  kCollectorStopped,
-  // admin_api_stall
-  kMetadataStore,
-  // stale_topic_metadata
-  kNoPartitions,
-  kMissingPartition,
-  kNoPartitionedTopic,
-  kNoMetadata,
-  kNotListed,
-  kExcessPartition,
-  kEmptyTopics,
-};
+#define TIDEMARK_CAUSES(CAUSE)                           \
+  CAUSE(kNone, "")                                       \
+  /* The cursor state `stalled` */                       \
+  CAUSE(kOpenTransaction, "open_transaction")            \
+  /* held_without_cursor */                              \
+  CAUSE(kOpenLedger, "open_ledger")                      \
+  CAUSE(kRolloverOverdue, "rollover_overdue")            \
+  CAUSE(kRetention, "retention")                         \
+  CAUSE(kCompacted, "compacted")                         \
+  CAUSE(kBoundary, "boundary")                           \
+  CAUSE(kReader, "reader")                               \
+  CAUSE(kUnloaded, "unloaded")                           \
+  CAUSE(kPendingTrim, "pending_trim")                    \
+  /* quota_forecast */                                   \
+  CAUSE(kBlocksProducers, "blocks_producers")            \
+  /* policy_audit */                                     \
+  CAUSE(kInfiniteRetention, "infinite_retention")        \
+  CAUSE(kInvalidRetentionPair, "invalid_retention_pair") \
+  CAUSE(kUnboundedBacklog, "unbounded_backlog")          \
+  CAUSE(kApproximateAgeQuota, "approximate_age_quota")   \
+  CAUSE(kBrokerDefaultUnknown, "broker_default_unknown") \
+  /* ttl_retention */                                    \
+  CAUSE(kAcknowledged, "acknowledged")                   \
+  CAUSE(kUnacknowledged, "unacknowledged")               \
+  /* expiration_ineffective */                           \
+  CAUSE(kReloaded, "reloaded")                           \
+  CAUSE(kReplicated, "replicated")                       \
+  /* disk_full_forecast */                               \
+  CAUSE(kHeld, "held")                                   \
+  CAUSE(kNearLimit, "near_limit")                        \
+  /* writable_bookies_low */                             \
+  CAUSE(kUnconfirmed, "unconfirmed")                     \
+  CAUSE(kLedgerCreation, "ledger_creation")              \
+  /* subscription_count_growth */                        \
+  CAUSE(kUntracked, "untracked")                         \
+  /* orphan_ledgers */                                   \
+  CAUSE(kUncollected, "uncollected")                     \
+  CAUSE(kUnlisted, "unlisted")                           \
+  CAUSE(kUnattributed, "unattributed")                   \
+  CAUSE(kOffloaded, "offloaded")                         \
+  /* disk_growth_flat_traffic */                         \
+  CAUSE(kPinned, "pinned")                               \
+  CAUSE(kIdle, "idle")                                   \
+  CAUSE(kLagging, "lagging")                             \
+  CAUSE(kReplication, "replication")                     \
+  CAUSE(kUnexplained, "unexplained")                     \
+  /* reclaim_pending and reclaim_stuck */                \
+  CAUSE(kCompactionSuspended, "compaction_suspended")    \
+  CAUSE(kGarbage, "garbage")                             \
+  CAUSE(kReclaiming, "reclaiming")                       \
+  CAUSE(kCollectorStopped, "collector_stopped")          \
+  /* admin_api_stall */                                  \
+  CAUSE(kMetadataStore, "metadata_store")                \
+  /* stale_topic_metadata */                             \
+  CAUSE(kNoPartitions, "no_partitions")                  \
+  CAUSE(kMissingPartition, "missing_partition")          \
+  CAUSE(kNoPartitionedTopic, "no_partitioned_topic")     \
+  CAUSE(kNoMetadata, "no_metadata")                      \
+  CAUSE(kNotListed, "not_listed")                        \
+  CAUSE(kExcessPartition, "excess_partition")            \
+  CAUSE(kEmptyTopics, "empty_topics")
+
+#define TIDEMARK_CAUSE_ID(id, name) id,
+enum class FindingCause : std::uint8_t { TIDEMARK_CAUSES(TIDEMARK_CAUSE_ID) };
+#undef TIDEMARK_CAUSE_ID
 
 // Returns an empty string for kNone.
 std::string_view name_of(FindingCause cause);
