@@ -3,11 +3,12 @@
 #include <rapidjson/writer.h>
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <cmath>
 #include <utility>
 
 #include "base/text/escape.h"
-#include "base/text/number_text.h"
 
 namespace tidemark::formats {
 namespace {
@@ -53,14 +54,18 @@ void JsonWriter::value(std::string_view text) { impl_->write_string(text); }
 void JsonWriter::value(bool flag) { impl_->writer.Bool(flag); }
 void JsonWriter::value(std::int64_t number) { impl_->writer.Int64(number); }
 
+// Writes the shortest form that round-trips. Integers up to 2^53 never use exponent notation.
 void JsonWriter::value(double number) {
+  constexpr double kMaxExactDouble = 0x1p53;  // A double represents every integer up to this value exactly.
   if (!std::isfinite(number)) {
     null();
-    return;
+  } else if (std::trunc(number) == number && std::fabs(number) <= kMaxExactDouble) {
+    value(static_cast<std::int64_t>(number));
+  } else {
+    std::array<char, 32> buffer{};
+    const std::string_view text(buffer.data(), std::to_chars(buffer.data(), buffer.data() + buffer.size(), number).ptr);
+    impl_->writer.RawValue(text.data(), text.size(), rapidjson::kNumberType);
   }
-  std::string text;
-  append_number(text, number);
-  impl_->writer.RawValue(text.data(), text.size(), rapidjson::kNumberType);
 }
 
 std::size_t JsonWriter::size() const { return impl_->sink.text.size(); }
