@@ -10,7 +10,7 @@
 #include "advice/usage/backlogs.h"
 #include "advice/usage/usage.h"
 #include "detector/naming/naming.h"
-#include "detector/rules/registry.h"
+#include "detector/rules/rule.h"
 
 namespace tidemark::advice {
 namespace {

@@ -20,7 +20,7 @@
 #include "detector/forecast/publish_history.h"
 #include "detector/healthy_topics.h"
 #include "detector/removed.h"
-#include "detector/rules/registry.h"
+#include "detector/rules/rule.h"
 #include "detector/storage/cluster_storage.h"
 #include "detector/storage/outside_topics.h"
 #include "detector/topic_evaluator.h"

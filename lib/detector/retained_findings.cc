@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "detector/cursor/cursor_context.h"
-#include "detector/rules/registry.h"
+#include "detector/rules/rule.h"
 
 namespace tidemark::detector {
 

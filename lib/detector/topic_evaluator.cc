@@ -17,7 +17,7 @@
 #include "detector/forecast/topic_projection.h"
 #include "detector/removed.h"
 #include "detector/retained_findings.h"
-#include "detector/rules/registry.h"
+#include "detector/rules/rule.h"
 #include "detector/storage/backlog_causes.h"
 #include "detector/storage/topic_storage.h"
 #include "detector/topic_totals.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "advice/remedy.h"
-#include "detector/rules/registry.h"
+#include "detector/rules/rule.h"
 #include "model/name_glob.h"
 #include "report/json.h"
 #include "web/endpoints.h"

@@ -103,6 +103,12 @@ struct Rule {
   void (*check_cluster)(const ClusterContext&, RuleOutput&) = nullptr;
 };
 
+// Returns all rules in evaluation order. Rules are immutable and have static lifetime, so any thread may use them.
+std::span<const Rule* const> all_rules();
+
+// `id` must not be model::RuleId::kCursorState.
+const Rule& rule_with(model::RuleId id);
+
 // Collects the results of one rule.
 struct RuleOutput {
   const Rule& rule;

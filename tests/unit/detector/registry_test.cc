@@ -1,9 +1,8 @@
-#include "detector/rules/registry.h"
-
 #include <algorithm>
 #include <sstream>
 #include <vector>
 
+#include "detector/rules/rule.h"
 #include "support/catch.h"
 #include "support/generated_file.h"
 

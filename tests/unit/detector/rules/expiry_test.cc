@@ -1,5 +1,5 @@
 // Tests the state that ttl_overdue and delayed_outlives_ttl keep between polls about expired messages.
-#include "detector/rules/registry.h"
+#include "detector/rules/rule.h"
 #include "support/catch.h"
 #include "unit/builders/cursor_builder.h"
 
