@@ -1,7 +1,7 @@
 #include "monitor/credential_paths.h"
 
 #include <array>
-#include <cstddef>
+#include <boost/algorithm/string/replace.hpp>
 #include <filesystem>
 #include <ranges>
 #include <string>
@@ -69,12 +69,7 @@ void CredentialPaths::add(config::Settings settings) {
 }
 
 std::string CredentialPaths::hide_in(std::string message) const {
-  constexpr std::string_view kPlaceholder = "CREDENTIAL_FILE";
-  for (const std::string& path : paths_) {
-    for (std::size_t at = message.find(path); at != std::string::npos;
-         at = message.find(path, at + kPlaceholder.size()))
-      message.replace(at, path.size(), kPlaceholder);
-  }
+  for (const std::string& path : paths_) boost::replace_all(message, path, "CREDENTIAL_FILE");
   return message;
 }
 

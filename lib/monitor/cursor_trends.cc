@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <tuple>
 #include <utility>
 
 #include "base/sorted.h"
@@ -40,9 +41,7 @@ struct RankedCursor {
 
 // Ties are broken by name, so that every poll selects the same cursors.
 bool ranks_higher(const RankedCursor& a, const RankedCursor& b) {
-  if (a.has_finding != b.has_finding) return a.has_finding;
-  if (a.pinned_bytes != b.pinned_bytes) return a.pinned_bytes > b.pinned_bytes;
-  return a.key < b.key;
+  return std::tie(b.has_finding, b.pinned_bytes, a.key) < std::tie(a.has_finding, a.pinned_bytes, b.key);
 }
 
 // Returns the cursors to track, sorted by topic and cursor.

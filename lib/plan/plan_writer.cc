@@ -2,6 +2,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 #include <set>
 #include <string_view>
 #include <vector>
@@ -22,12 +23,7 @@ namespace {
 // Returns a double-quoted YAML string. Unlike yaml-cpp's emitter, this also escapes invisible and bidirectional
 // characters, which could make a reviewer misread a name.
 std::string yaml_string(std::string_view text) {
-  std::string quoted = "\"";
-  for (const char c : formats::escape_name(text)) {
-    if (c == '"') quoted += '\\';
-    quoted += c;
-  }
-  return quoted + '"';
+  return '"' + boost::replace_all_copy(formats::escape_name(text), "\"", "\\\"") + '"';
 }
 
 template <class Texts>
@@ -43,10 +39,6 @@ std::string yaml_line(std::string_view key, std::string_view value) {
 }
 
 std::string yaml_number(std::optional<std::int64_t> number) { return number ? std::to_string(*number) : "null"; }
-
-std::optional<std::int64_t> known_bytes(const model::FreedStorage& freed) {
-  return freed.known ? std::optional(freed.bytes) : std::nullopt;
-}
 
 std::string cursor_as_yaml(const PlannedRemoval& removal, const PlannedCursor& cursor) {
   std::vector<std::string> fields{"subscription: " + yaml_string(removal.subscription),
@@ -70,7 +62,7 @@ std::string cursor_as_yaml(const PlannedRemoval& removal, const PlannedCursor& c
   if (const std::optional<model::Retention>& policy = removal.retention_policy)
     fields.push_back(fmt::format("retention: {{minutes: {}, megabytes: {}}}", policy->minutes, policy->megabytes));
   if (const auto position = cursor.position_text()) fields.push_back("position: " + yaml_string(*position));
-  fields.push_back("frees_bytes: " + yaml_number(known_bytes(cursor.frees)));
+  fields.push_back("frees_bytes: " + yaml_number(cursor.frees.known_bytes()));
   if (cursor.frees.offloaded_bytes > 0) {
     fields.push_back(fmt::format("frees_bookie_bytes: {}", cursor.frees.bytes - cursor.frees.offloaded_bytes));
     fields.push_back(fmt::format("frees_offloaded_bytes: {}", cursor.frees.offloaded_bytes));
@@ -126,7 +118,7 @@ void write_yaml_group(const PlannedGroup& group, TimeMs now, std::ostream& out) 
   if (group.members.front().has_delayed_messages) text += "    delayed_messages: true\n";
   text += yaml_line("    evidence", group_summary(group, now));
   text +=
-      fmt::format("    connected: {}\n    frees_bytes: {}\n", group.connected, yaml_number(known_bytes(group.frees)));
+      fmt::format("    connected: {}\n    frees_bytes: {}\n", group.connected, yaml_number(group.frees.known_bytes()));
   text += yaml_list("connected_lookalikes", group.connected_lookalikes);
   if (group.not_listed > 0) text += fmt::format("    idle_not_listed: {}\n", group.not_listed);
   text += yaml_line("    overlap", group.overlap) + yaml_line("    owner", group.owner) +
@@ -166,7 +158,7 @@ void write_json_group(formats::JsonWriter& json, const PlannedGroup& group, Time
   json.member("idle_not_listed", static_cast<std::int64_t>(group.not_listed));
   json.member("connected", static_cast<std::int64_t>(group.connected));
   json.member("evidence", group_summary(group, now));
-  json.member("frees_bytes", known_bytes(group.frees));
+  json.member("frees_bytes", group.frees.known_bytes());
   json.member("overlap", formats::or_null(group.overlap));
   json.member("owner", formats::or_null(group.owner));
   json.values("risks", group.risks);

@@ -119,11 +119,9 @@ history::ExportedCursors ExportResponses::cursors(TimeMs now) const {
     topic.queried_ms = now;
     topic.cursors[part.cursor].push_back(exported);
   }
-  const auto newer = [](const history::ExportedCursorValues& a, const history::ExportedCursorValues& b) {
-    return a.at > b.at;
-  };
   for (auto& [name, topic] : found.topics) {
-    for (auto& [cursor, exporters] : topic.cursors) std::stable_sort(exporters.begin(), exporters.end(), newer);
+    for (auto& [cursor, exporters] : topic.cursors)
+      std::ranges::stable_sort(exporters, std::greater{}, &history::ExportedCursorValues::at);
   }
   return found;
 }
