@@ -102,7 +102,8 @@ CLI::Option* add_nonempty_option(CLI::App& command, const char* name, const char
 }
 
 // Takes one value per use of the option, so that a URL after it stays positional.
-CLI::Option* add_list_option(CLI::App& command, const char* name, const char* type, std::vector<std::string>& values,
+template <class Value>
+CLI::Option* add_list_option(CLI::App& command, const char* name, const char* type, std::vector<Value>& values,
                              const char* help) {
   return command.add_option(name, values, help)->type_name(type)->allow_extra_args(false)->take_all();
 }
