@@ -8,6 +8,7 @@
 #include "model/results/groups.h"
 #include "plan/removable.h"
 #include "support/catch.h"
+#include "unit/builders/scanned_topics.h"
 #include "unit/detector/forecast/test_cluster.h"
 
 namespace planner_test {
@@ -21,13 +22,6 @@ using plan::SkipReason;
 namespace {
 
 const std::string kTopic = "persistent://acme/orders/orders";
-
-TestCursor left(const std::string& name, double backlog_days, TimeMs ago) {
-  return {name, backlog_days, [ago](model::CursorView& cursor) {
-            cursor.type = "Shared";
-            cursor.flow_ms = cursor.mark_delete_advanced_ms = kStart - ago;
-          }};
-}
 
 struct Planned {
   // The slowest subscription is always "gone", with a backlog of 20 days.
