@@ -17,39 +17,16 @@
 #include "model/names.h"
 #include "model/results/totals.h"
 #include "support/catch.h"
-#include "support/evaluate.h"
+#include "unit/advice/advised_scan.h"
 #include "unit/detector/forecast/test_cluster.h"
 #include "unit/detector/rules/full_bookie.h"
 
 namespace advice_test {
 
-using namespace tidemark;
-using advice::Action;
-using advice::Benefit;
-using advice::Effect;
 using forecast_test::LeakingCluster;
 using forecast_test::retention;
-using forecast_test::TestTopic;
-using model::Category;
-using model::Cause;
-using testing::kGb;
 
 namespace {
-
-// One scan of a cluster, and its advice.
-struct AdvisedScan {
-  explicit AdvisedScan(LeakingCluster& cluster)
-      : evaluation(cluster.scan()), result(advice::advise({.snapshot = cluster.snapshot, .evaluation = evaluation})) {}
-
-  std::vector<Action> steps_for(Category category) const {
-    std::vector<Action> steps = result.actions;
-    std::erase_if(steps, [&](const Action& step) { return step.category() != category; });
-    return steps;
-  }
-
-  testing::Evaluated evaluation;
-  advice::Advice result;
-};
 
 // Returns a topic on which three pods have left their subscriptions. The last one is too young to be a leak.
 TestTopic leaking_group(double oldest_days, double youngest_days) {
