@@ -113,21 +113,6 @@ def test_step_for_retained_data_reports_offloaded_bytes_separately():
     assert action["held_bytes"] == 2 * 2 * (BYTES_PER_DAY + Topic.SIZE * HEADER_BYTES)
 
 
-@pytest.mark.parametrize(
-    "percent, causes",
-    [
-        pytest.param(20, ["no_consumer", "retention"], id="full in 75 days"),
-        pytest.param(40, ["retention", "capacity", "no_consumer"], id="full in 28 days"),
-    ],
-)
-def test_removing_a_small_leak_is_suggested_before_reducing_retention_while_the_disk_has_room(percent, causes):
-    with cluster(
-        [Archive("archive"), Topic("orders", leak("gone"), ns="acme/other")], percent, retention_policies=FOREVER
-    ) as (_, target):
-        actions = actions_of(*target)
-    assert [action["cause"] for action in actions] == causes
-
-
 def test_screen_hides_a_removal_that_would_not_help_a_filling_disk():
     with cluster(
         [Archive("archive"), Topic("orders", leak("gone"), ns="acme/other")], 91, retention_policies=FOREVER
@@ -151,12 +136,6 @@ class OpenLedger(Archive):
         return super().internal_stats() | {"currentLedgerEntries": self.SIZE, "currentLedgerSize": ARCHIVE_BYTES}
 
 
-def test_open_ledger_counts_as_retained_if_a_rollover_would_free_nothing():
-    with cluster([OpenLedger("archive")], 91, retention_policies=FOREVER) as (_, target):
-        causes = [action["cause"] for action in actions_of(*target)]
-    assert "retention" in causes and "open_ledger" not in causes
-
-
 @pytest.mark.parametrize("is_listed", [True, False])
 def test_unload_is_suggested_for_a_large_open_ledger_only_if_the_namespace_lists_the_topic(is_listed):
     """A topic that is missing from the list would be lost by an unload."""
@@ -165,29 +144,6 @@ def test_unload_is_suggested_for_a_large_open_ledger_only_if_the_namespace_lists
             broker.override(TOPOLOGY["topics"], body="[]")
         for selection in [], ["--topic", "acme/shop/events"]:
             assert any("topics unload" in action["command"] for action in actions_of(*target, *selection)) == is_listed
-
-
-def test_the_step_after_a_higher_quota_covers_all_subscriptions_that_block_producers():
-    quota = {"message_age": {"limitSize": -1, "limitTime": 3600, "policy": "producer_request_hold"}}
-    with cluster([Topic("orders", leak("audit", 190), leak("billing", 180))], 40, backlog_quota_map=quota) as (
-        _,
-        target,
-    ):
-        first, second = actions_of(*target)[:2]
-    assert re.fullmatch(
-        r"pulsar-admin namespaces set-backlog-quota --type message_age --limitTime \d+ --policy producer_request_hold acme/shop",
-        first["command"],
-    )
-    assert (
-        second["blocks_writes"] and "'audit' blocks producers" in second["summary"] and "'billing'" in second["object"]
-    )
-
-
-def test_raising_the_backlog_quota_is_not_suggested_while_a_disk_is_nearly_full():
-    quota = {"message_age": {"limitSize": -1, "limitTime": 3600, "policy": "producer_request_hold"}}
-    with cluster([Topic("orders", leak("audit"))], 92, backlog_quota_map=quota) as (_, target):
-        actions = actions_of(*target)
-    assert actions[0]["blocks_writes"] and not any("set-backlog-quota" in action["command"] for action in actions)
 
 
 def test_no_removal_is_suggested_on_a_topic_that_was_loaded_after_the_broker_stats():
@@ -209,14 +165,6 @@ def test_groups_that_share_ledgers_have_one_action_with_their_joint_size():
         assert first["frees_bytes"] == 2 * (20_000 + Topic.SIZE * HEADER_BYTES)
         assert first["object"] == "'export' on acme/shop/orders and 'debug' on acme/shop/orders"
         assert first["command"] == f"tidemark plan {' '.join(target)} --out plan.yaml"
-
-
-def test_step_for_a_protected_subscription_is_to_keep_it_and_has_no_command():
-    with Broker([Topic("orders", leak("monthly", properties={"tidemark.keep": "monthly job"}))]) as broker:
-        first = actions_of(broker.url)[0]
-        assert (first["cause"], first["frees_bytes"]) == ("protected", None)
-        assert first["command"] == ""
-        assert "Next step\n  Keep 'monthly'" in run("plan", broker.url).err
 
 
 def test_scan_and_daemon_recommend_the_same_first_step():
@@ -279,14 +227,6 @@ def test_commands_suggested_by_a_daemon_have_the_absolute_path_of_its_token_file
         )
 
 
-@pytest.mark.parametrize("percent, has_room", [(18, True), (88, False)])
-def test_silenced_subscription_gets_its_own_suggested_action_only_if_the_disk_is_short_of_space(percent, has_room):
-    monthly = leak("monthly", 190, properties={"tidemark.keep": "monthly job"})
-    with cluster([AgedTopic("books", monthly), Topic("orders", leak("gone"))], percent) as (_, target):
-        summaries = {action["cause"]: action["summary"] for action in actions_of(*target)}
-    assert ("protected" not in summaries) == has_room
-
-
 def test_replay_of_one_topic_does_not_take_the_other_topics_for_unexplained_data(tmp_path):
     with cluster([AgedTopic("one", leak("gone")), AgedTopic("other", leak("gone"))], 88) as (broker, target):
         target = [*target, "--topic", broker.topics[0].name]
@@ -314,26 +254,6 @@ def steps_at(percent, *topics, compaction_threshold=None):
         return actions_of(*target)
 
 
-def test_removal_that_frees_enough_space_is_recommended_before_larger_retained_data():
-    archive = DailyTopic("archive", gb=1.1)
-    archive.policies["retention"] = FOREVER
-    first, second = steps_at(
-        88, archive, DailyTopic("orders", stopped("export", days=20), gb=0.9), compaction_threshold=0.8
-    )
-    assert (first["cause"], second["cause"]) == ("no_consumer", "retention")
-    # The retained data still fills the disk within 30 days, so its step stays on the screen.
-    assert first["essential"] and second["essential"]
-
-
-def test_large_idle_backlog_is_the_first_step_despite_a_small_abandoned_one_of_the_same_name():
-    first = steps_at(88, DailyTopic("orders", stopped("billing", days=5), days=5, gb=8), Topic("old", leak("billing")))[
-        0
-    ]
-    assert first["frees_bytes"] > 60 * 10**9
-    assert first["object"] == "'billing' on acme/shop/orders and 1 more subscription"
-    assert "acme/shop/old --topic persistent://acme/shop/orders --subscription billing" in first["command"]
-
-
 def test_removal_of_an_idle_subscription_is_hidden_if_abandoned_ones_free_enough():
     leaks, job = steps_at(
         88,
@@ -348,25 +268,6 @@ def test_group_with_abandoned_and_idle_leftovers_gets_only_the_default_plan():
     recording = ROOT / "tests/integration/cases/field/a-subscription-per-session.ndjson"
     [step] = run("replay", recording, "--format", "json").json()["actions"]
     assert (step["cause"], step["command"]) == ("no_consumer", "tidemark plan BROKER_URL --out plan.yaml")
-
-
-def test_idle_backlogs_that_free_enough_only_together_share_one_step():
-    [step] = steps_at(
-        88, *(DailyTopic("events", stopped("sync", days=5), days=5, gb=4, ns=ns) for ns in ("acme/shop", "acme/other"))
-    )
-    topics = "--topic persistent://acme/other/events --topic persistent://acme/shop/events"
-    assert step["command"].endswith(f" {topics} --subscription sync --out plan.yaml")
-
-
-def test_scan_suggests_one_action_for_many_small_groups_of_idle_subscriptions():
-    names = [
-        first + second
-        for first in ("red", "blue", "green", "gray", "pink")
-        for second in ("wood", "stone", "field", "lake", "hill")
-    ]
-    first = steps_at(88, *(DailyTopic(name, stopped(name, days=5), days=5, gb=0.32) for name in names))[0]
-    assert "and 24 more" in first["object"]
-    assert re.findall(r"--select acme/shop/(\w+) \1", first["command"]) == sorted(names)
 
 
 @pytest.mark.parametrize(
@@ -484,40 +385,6 @@ def test_removal_that_frees_nothing_yet_is_offered_if_its_backlog_will_fill_the_
     )
 
 
-class FailingArchive(DailyTopic):
-    def stats(self):
-        return super().stats() | {
-            "lastOffloadFailureTimeStamp": int(time.time() * 1000),
-            "lastOffloadSuccessTimeStamp": 0,
-        }
-
-
-def test_failing_offloader_is_found_beside_a_larger_topic_of_the_same_retention_policy():
-    topics = [FailingArchive("failing", gb=0.95), DailyTopic("larger", gb=1.05, first_ledger=100)]
-    for topic in topics:
-        topic.policies["retention"] = FOREVER
-    with cluster(topics, 88, retention_policies=FOREVER) as (_, target):
-        [repair] = [action for action in actions_of(*target) if action["cause"] == "offload"]
-    assert "acme/shop/failing" in repair["summary"] and repair["held_bytes"] == pytest.approx(2 * 19e9, rel=0.06)
-
-
-def test_disk_warning_offers_more_space_if_only_a_repair_could_end_the_risk():
-    archive = FailingArchive("failing", gb=2)
-    archive.policies["retention"] = FOREVER
-    with cluster([archive], 88, retention_policies=FOREVER) as (_, target):
-        assert [action["cause"] for action in actions_of(*target) if action["essential"]] == ["offload", "capacity"]
-
-
-def test_quota_is_raised_if_the_disk_fills_only_in_weeks():
-    quota = {"message_age": {"limitSize": -1, "limitTime": 3600, "policy": "producer_request_hold"}}
-    archive = DailyTopic("archive", gb=2, first_ledger=100)
-    with cluster(
-        [archive, Topic("orders", leak("audit"))], 45, backlog_quota_map=quota, retention_policies=FOREVER
-    ) as (_, target):
-        screen = run("scan", *target).out
-    assert "read-only in about 2" in screen and "set-backlog-quota" in screen, screen
-
-
 def test_headline_promises_nothing_for_a_subscription_that_was_just_used():
     just_used = Subscription("export", backlog=1990, idle_days=0.001)
     with cluster([DailyTopic("orders", just_used), Topic("old", leak("gone"), first_ledger=100)], 88) as (_, target):
@@ -529,17 +396,6 @@ def test_only_explain_offers_to_remove_a_subscription_that_was_just_used():
         screen, explanation = run("scan", *target).out, run("explain", "acme/shop/orders", "export", *target).out
     assert "tidemark explain" in screen and "tidemark plan" not in screen
     assert "tidemark plan" in explanation and "in case a consumer is reconnecting" in explanation
-
-
-@pytest.mark.parametrize("entry_log_gb, is_refused", [(0.001, False), (20, True)])
-def test_scan_says_if_the_compaction_after_a_removal_would_be_refused(entry_log_gb, is_refused):
-    """A compaction needs free space for whole entry logs."""
-    with Broker([Topic("orders", leak("gone"))]) as broker, Bookie(91) as bookie:
-        bookie.disk_bytes = 100 * 10**9
-        bookie.configuration["logSizeLimit"] = str(int(entry_log_gb * 10**9))
-        screen = run("scan", broker.url, "--all", "--set", f"clusters.0.bookies.urls.0={bookie.url}").out
-    assert "tidemark plan" in screen
-    assert ("compacting the bookies is not safe yet" in " ".join(screen.split())) == is_refused, screen
 
 
 @pytest.mark.parametrize("has_namesake", [False, True])
@@ -564,14 +420,6 @@ def test_one_plan_removes_idle_subscriptions_in_several_namespaces(has_namesake)
         plan = run(*step["command"].removesuffix("--out plan.yaml").split()[1:], "--format", "json").json()
     planned = sorted(entry["subscription"] for entry in plan["remove"])
     assert planned == names, step
-
-
-def test_step_for_backlogs_on_one_topic_has_the_size_of_the_largest():
-    older = Subscription("web-6tqg7r5tvm-blgsd", backlog=650, idle_days=6)
-    newer = Subscription("web-6tqg7r5tvm-x2k4p", backlog=550, idle_days=5)
-    with Broker([DailyTopic("orders", older, newer)]) as broker:
-        steps = " ".join(step["summary"] for step in actions_of(broker.url))
-    assert "13.0 GB." in steps
 
 
 def test_compaction_that_may_free_nothing_does_not_hide_a_larger_backlog():

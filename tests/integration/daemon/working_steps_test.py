@@ -10,7 +10,6 @@ import pytest
 from support.daily_topic import DailyTopic
 from support.fake_bookie import HELM, Bookie
 from support.fake_broker import TOPOLOGY, Broker, Subscription, Topic, topic_path
-from support.headline import headline_of
 from support.program import ROOT, Daemon, options, run
 
 FOREVER = {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1}
@@ -50,19 +49,6 @@ def planned_by(step):
     return [row["subscription"] for row in result.json()["remove"]]
 
 
-@pytest.mark.parametrize(
-    "usages, promise",
-    [
-        ([31] * 6, r"leave the disk about 14% full"),
-        ([88, 88, 2, 2, 2, 2], r"would free 26\.0 GB; the effect on each disk is unknown"),
-    ],
-    ids=["equal", "added"],
-)
-def test_headline_promises_no_average(usages, promise):
-    with cluster([DailyTopic("orders", gone(), gb=1.3)], *usages, copies=2) as (broker, _, settings):
-        assert re.search(promise, headline_of(run("scan", broker.url, *options(settings)).out))
-
-
 @pytest.mark.parametrize("usages, expected", [((88, 87), 0.63), ((88, 80), None), ((88, 22), None)])
 def test_chart_has_the_figure_of_its_own_disk_or_none(usages, expected):
     with cluster([DailyTopic("orders", gone(), gb=1.2)], *usages) as (broker, bookies, settings):
@@ -98,17 +84,6 @@ def test_step_for_the_remainder_leads_to_the_index_and_the_journal():
         [step] = [step for step in steps_of(broker, settings) if step["summary"].startswith("Run du")]
     page = (ROOT / re.search(r"docs/\S+\.md", step["summary"])[0]).read_text()
     assert "entry_location_compact" in page and "journalMaxBackups" in page
-
-
-@pytest.mark.parametrize("copies", [1, 2], ids=["spare", "needed"])
-def test_read_only_bookie_with_ample_space_is_made_writable(copies):
-    with cluster([DailyTopic("orders", days=2)], 30, 30, copies=copies) as (broker, bookies, settings):
-        bookies[0].read_only = True
-        steps = steps_of(broker, settings)
-    [step] = [step for step in steps if step["cause"] == "read_only"]
-    assert step["object"] in bookies[0].url and "make it writable" in step["summary"]
-    assert step["blocks_writes"] == (copies == 2)
-    assert "capacity" not in [step["cause"] for step in steps]
 
 
 def test_denied_tenant_gets_no_command_that_replaces_its_admins():

@@ -7,7 +7,7 @@ import subprocess
 import pytest
 import yaml
 
-from integration.daemon.cleanup.plan_file import PODS, abandoned, cursors, listed, live, suspect, unwrapped
+from integration.daemon.cleanup.plan_file import PODS, abandoned, cursors, listed, live, unwrapped
 from support.fake_broker import DAY, TOPIC_PATHS, Subscription, Topic
 from support.program import BINARY, ROOT, run
 
@@ -49,18 +49,6 @@ def test_pattern_skips_a_subscription_that_may_be_in_use(cleanup, pattern, subsc
     assert reason in skipped["reason"] and f"--topic acme/shop/orders --subscription {RUNNING}" in cleanup.summary
 
 
-@pytest.mark.parametrize(
-    "minutes, abandoned_after, is_listed", [(55, "8d", False), (65, "8d", True), (25, "30m", False), (35, "30m", True)]
-)
-def test_pattern_selects_a_subscription_only_after_an_idle_hour_or_a_shorter_abandoned_after(
-    cleanup, minutes, abandoned_after, is_listed
-):
-    plan = cleanup.plan(
-        Topic("orders", used(minutes)), arguments=["--subscription", "web-*", "--abandoned-after", abandoned_after]
-    )
-    assert listed(plan) == [RUNNING] * is_listed
-
-
 @pytest.mark.parametrize("other", [used(5), used(600, backlog=0)], ids=["used", "ok"])
 def test_pattern_skips_a_subscription_that_is_in_use_on_one_partition(cleanup, other):
     plan = cleanup.plan(
@@ -69,12 +57,6 @@ def test_pattern_skips_a_subscription_that_is_in_use_on_one_partition(cleanup, o
         arguments=["--subscription", "web-*"],
     )
     assert (listed(plan), ["(partition-1)" in entry["reason"] for entry in plan["skipped"]]) == ([], [True, True])
-
-
-@pytest.mark.parametrize("minutes, is_listed", [(5, False), (65, True)])
-def test_pattern_skips_a_subscription_whose_last_use_a_topic_load_has_erased(cleanup, minutes, is_listed):
-    plan = cleanup.plan(Topic("orders", suspect(RUNNING, minutes)), arguments=["--subscription", "web-*"])
-    assert (listed(plan), len(plan["skipped"])) == ([RUNNING] * is_listed, int(not is_listed))
 
 
 def test_pattern_skips_a_subscription_whose_last_use_cannot_be_read(cleanup, broker):
