@@ -372,7 +372,7 @@ paths:
                 on_other_partitions: []
                 missing: []
                 selection:
-                  summary: The plan lists 1 subscription, whose removal frees 2.0 kB (1.0 kB on the bookies, 1.0 kB in tiered storage).
+                  summary: Removing 1 subscription frees 2.0 kB (1.0 kB on the bookies, 1.0 kB in tiered storage).
                   subscriptions: 1
                   removable: 1
                   total_skipped: 0
@@ -414,7 +414,7 @@ paths:
                   description: {type: string, description: "What the command selects, or why there is none."}
                   command: {type: [string, "null"]}
                   plan:
-                    description: What the command's plan has, as of the last poll. The command reads the cluster again, and may skip more.
+                    description: What the command's plan has, as of the last poll. The command reads the cluster again, so its plan can differ.
                     type: [object, "null"]
                     properties:
                       summary: {type: string}

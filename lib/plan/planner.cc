@@ -226,29 +226,6 @@ std::set<std::string_view> namespaces_to_search(const model::Selection& selectio
   return found;
 }
 
-// Counts the skipped subscriptions by reason, as in "The plan skips 3 subscriptions (2 in use, 1 kept)."
-// Returns an empty string if there is none.
-std::string skips_sentence(const Decision& decision) {
-  // Indexed by SkipReason.
-  constexpr std::array<std::string_view, 7> kReasons{"in use",
-                                                     "possibly used in the last hour",
-                                                     "within an expected pause",
-                                                     "kept",
-                                                     "protected",
-                                                     "not read completely",
-                                                     "refused by a check"};
-  std::map<SkipReason, std::size_t> counts;
-  for (const Member& member : decision.skipped) ++counts[member.skip->reason];
-  std::vector<std::string> parts;
-  for (const auto& [reason, count] : counts) {
-    const std::string_view text = kReasons.at(static_cast<std::size_t>(reason));
-    parts.push_back(counts.size() > 1 ? fmt::format("{} {}", count, text) : std::string(text));
-  }
-  if (parts.empty()) return {};
-  return fmt::format("The plan skips {} ({}).", counted(decision.skipped.size(), "subscription"),
-                     fmt::join(parts, ", "));
-}
-
 }  // namespace
 
 Decision decide(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const Request& request) {
@@ -273,14 +250,37 @@ Decision decide(const model::Snapshot& snapshot, const results::Evaluation& eval
   return decision;
 }
 
+std::string skips_sentences(const Decision& decision) {
+  // Indexed by SkipReason.
+  constexpr std::array<std::string_view, 7> kReasons{
+      "in use", "possibly used recently", "within an expected pause", "kept", "protected", "", "refused by a check"};
+  std::map<SkipReason, std::size_t> counts;
+  for (const Member& member : decision.skipped) ++counts[member.skip->reason];
+  const std::size_t unread = counts[SkipReason::kUnread];
+  counts.erase(SkipReason::kUnread);
+  std::vector<std::string> parts;
+  for (const auto& [reason, count] : counts) {
+    const std::string_view text = kReasons.at(static_cast<std::size_t>(reason));
+    parts.push_back(counts.size() > 1 ? fmt::format("{} {}", count, text) : std::string(text));
+  }
+  std::string text;
+  if (!parts.empty()) {
+    text = fmt::format(" The plan skips {} ({}).", counted(decision.skipped.size() - unread, "subscription"),
+                       fmt::join(parts, ", "));
+  }
+  if (unread == 0) return text;
+  return fmt::format("{} Tidemark could not read the position or the stats of {}, which a later plan may list.", text,
+                     counted(unread, "subscription"));
+}
+
 std::string describe(const Decision& decision) {
-  std::string text = "The plan lists no subscription.";
+  std::string text = "A plan lists no subscription now.";
   if (!decision.listed.empty()) {
     const bool frees_nothing = decision.frees.known && !decision.frees.has_data();
     text = fmt::format("The plan lists {}, whose removal frees {}.", counted(decision.listed.size(), "subscription"),
                        frees_nothing ? "no space yet" : to_text(decision.frees));
   }
-  return decision.skipped.empty() ? text : text + " " + skips_sentence(decision);
+  return text + skips_sentences(decision);
 }
 
 }  // namespace tidemark::plan

@@ -74,6 +74,8 @@ struct Decision {
 // `snapshot` must be the one that `evaluation` was made from.
 Decision decide(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const Request& request);
 
+// Counts the skipped subscriptions by reason. Each sentence starts with a space.
+std::string skips_sentences(const Decision& decision);
 // Says how many subscriptions the plan lists, what their removal frees, and what it skips.
 std::string describe(const Decision& decision);
 

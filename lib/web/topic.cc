@@ -7,6 +7,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/units.h"
 #include "detector/cursor/cursor_context.h"
 #include "model/freed_storage.h"
 #include "model/policies.h"
@@ -195,10 +196,12 @@ struct TickedPlan {
 
 void write_selection(JsonWriter& json, const TickedPlan& ticked, std::size_t count, bool is_partitioned) {
   const plan::Decision& decision = ticked.decision;
-  std::string summary = describe(decision);
-  if (is_partitioned && decision.frees.has_data())
-    summary += fmt::format(" On this partition, it frees {}.", to_text(ticked.frees_on_shown));
-  json.member("summary", summary);
+  std::string size = to_text(decision.frees);
+  if (is_partitioned)
+    size = fmt::format("{} on this partition and {} on all partitions", to_text(ticked.frees_on_shown), size);
+  const std::string summary =
+      fmt::format("Removing {} frees {}.", counted(decision.listed.size(), "subscription"), size);
+  json.member("summary", decision.listed.empty() ? describe(decision) : summary + skips_sentences(decision));
   json.member("subscriptions", static_cast<std::int64_t>(count));
   json.member("removable", std::ssize(decision.listed));
   json.object("partition", [&] { write_members(json, ticked.frees_on_shown); });

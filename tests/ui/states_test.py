@@ -316,7 +316,7 @@ def test_plan_skips_a_selected_subscription_that_is_in_use(browser, broker, show
         Topic("orders", Subscription("gone", backlog=120, idle_days=30), Subscription("live", consumers=1, backlog=3))
     ]
     show(broker.url, fragment("topic", topic=broker.topics[0].name, remove=["gone", "live"]))
-    browser.wait_text(".selection", "A cleanup plan skips 1 of them: in use, silenced or protected.")
+    browser.wait_text(".selection", "The plan skips 1 subscription (in use).")
 
 
 @pytest.mark.parametrize("namespace", ["acme/it's; $(id)", "acme/a\x03id"])

@@ -29,7 +29,7 @@ function instructions(plan) {
   if (!plan.command || !plan.plan) return el("p", plan.description);
   return [
     el("p", plan.description, " It changes nothing in Pulsar."),
-    el("p", el("strong", plan.plan.summary), " The command reads the cluster again, and may skip more."),
+    el("p", el("strong", plan.plan.summary), " The command reads the cluster again, so its plan can differ."),
     skips(plan.plan),
     command(plan.command),
     configHint([plan.command]),
