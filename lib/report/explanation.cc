@@ -22,6 +22,7 @@
 #include "detector/naming/connected_members.h"
 #include "detector/naming/naming.h"
 #include "detector/naming/silences.h"
+#include "detector/thresholds.h"
 #include "model/consumer_identity.h"
 #include "model/keeps.h"
 #include "model/name_glob.h"
@@ -83,10 +84,15 @@ void add_remedy(const advice::Situation& situation, const results::Group& group,
   // The details have the size already, unless the command's plan differs from what they describe.
   const plan::Decision decision = situation.decide(remedy.selection);
   const std::size_t described = group.listed > 0 ? group.listed : static_cast<std::size_t>(group.members.total());
-  if (decision.listed.size() != described || !decision.skipped.empty()) out.remedy.push_back(describe(decision));
+  if (decision.listed.size() == described && decision.skipped.empty()) return;
+  const bool skips_only_one = decision.listed.empty() && decision.skipped.size() == 1;
+  out.remedy.push_back(skips_only_one ? fmt::format("A plan skips it now: {}.", decision.skipped[0].skip->text)
+                                      : describe(decision));
   const auto is_recent = [](const plan::Member& one) { return one.skip->reason == plan::SkipReason::kRecentlyUsed; };
-  if (decision.listed.empty() && std::ranges::any_of(decision.skipped, is_recent))
-    out.remedy.back() += " The plan waits an hour, in case a consumer is reconnecting.";
+  if (std::ranges::none_of(decision.skipped, is_recent)) return;
+  const Duration threshold = situation.evaluation.abandoned_after;
+  out.remedy.push_back(fmt::format("The plan waits {}, in case a consumer is reconnecting.",
+                                   threshold < detector::kMaxReconnectTime ? format_duration(threshold) : "an hour"));
 }
 
 void for_each_member(const results::Evaluation& evaluation, const results::Group& group,
