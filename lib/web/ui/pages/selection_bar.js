@@ -13,7 +13,7 @@ const outcome = ({ summary, removable, all_partitions: all }) => [
   removable > 0 &&
     all.frees_bytes === 0 &&
     !all.frees_after_rollover_bytes &&
-    muted("Another cursor or the retention policy keeps the oldest ledger, or it is still open. "),
+    muted("Pulsar deletes a ledger only once it is closed, and no other cursor or retention policy needs it. "),
 ];
 
 /**
@@ -29,7 +29,7 @@ export function selectionBar({ selection, parent, candidates }, ticks, isMeasure
   );
   if (isMeasured && selection) text = outcome(selection);
   // The ticks keep the search under which they were made, so that a later search does not change them.
-  const select = () => ({ candidates: true, candidates_search: currentRoute().params.search || null });
+  const select = () => ({ candidates: true, candidates_search: currentRoute().params.search || "*" });
   const onClick = () => replaceParams({ ...NO_TICKS, ...(isSelecting ? {} : select()) });
   return el(
     "div.selection",

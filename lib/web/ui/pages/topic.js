@@ -42,7 +42,7 @@ function statCards(topic) {
     "div.stats",
     storedStat(topic),
     stat("Pinned", format.bytes(topic.pinned_bytes), `after the slowest cursor${place}`),
-    stat("Reclaimable", format.bytes(topic.reclaimable_bytes), `with the default plan${place}`),
+    stat("Reclaimable", format.bytes(topic.reclaimable_bytes), `from inactive subscriptions${place}`),
     topic.ledgers
       ? stat("Retention", retentionText(topic.retention), "for acknowledged messages")
       : stat("Cursors", format.number(topic.total_cursors), "including readers and replicators"),

@@ -23,7 +23,7 @@ export const NO_TICKS = { remove: [], candidates: null, candidates_search: null,
 export const ticksOf = ({ all, params }) => ({
   remove: all("remove"),
   candidates: params.candidates ?? null,
-  candidates_search: params.candidates ? (params.candidates_search ?? "*") : null,
+  candidates_search: params.candidates ? (params.candidates_search ?? params.search ?? "*") : null,
   keep: all("keep"),
 });
 
