@@ -243,7 +243,8 @@ Remedy wait_for_next_run(const Usage& row) {
 
 Remedy ask_about_kept_backlog(const Usage& row) {
   const results::Subscription& cursor = row.cursors->largest;
-  std::string reason = cursor.silence ? "silenced" : "allowed to be idle this long (detect.overrides)";
+  std::string reason =
+      cursor.silence ? "kept or silenced on purpose" : "allowed to be idle this long (detect.overrides)";
   if (cursor.protection != model::Protection::kNone)
     reason = fmt::format("protected: {}", descriptor_of(cursor.protection).reason);
   return {fmt::format("Keep {}, and ask its owner about the backlog; it is {}.", row.object, reason)};

@@ -199,7 +199,7 @@ std::vector<std::string> plan_summary(const Plan& plan) {
   if (plan.groups.empty()) return {"The plan lists no subscription to remove."};
   std::vector lines{fmt::format("The plan lists {} in {}. {}", counted(plan.removals().size(), "subscription"),
                                 counted(plan.groups.size(), "group"),
-                                outcome_sentence("Approving all", plan.notes.outcome))};
+                                outcome_sentence("Approving the whole plan", plan.notes.outcome))};
   if (plan.frees() == model::FreedStorage{} && std::ranges::any_of(plan.removals(), &PlannedRemoval::shows_backlog))
     lines.emplace_back("A retention policy or another subscription may keep the messages.");
   if (const auto delayed = std::ranges::count_if(plan.removals(), &PlannedRemoval::has_delayed_messages); delayed > 0) {

@@ -521,7 +521,7 @@ def test_json_and_yaml_plans_list_the_expected_cursors_and_freed_bytes(cluster):
         pick(item, "topic", "subscription") for group in yaml.safe_load(text)["remove"] for item in group["cursors"]
     ) == sorted((cursor.partition, cursor.name) for cursor in planned)
     assert (
-        f"{len(by_subscription(planned))} subscriptions in {len(document['groups'])} groups. Approving all would free {size(freed(planned))}."
+        f"{len(by_subscription(planned))} subscriptions in {len(document['groups'])} groups. Approving the whole plan would free {size(freed(planned))}."
         in text
     )
 

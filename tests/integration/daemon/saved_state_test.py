@@ -50,7 +50,7 @@ class StateIsUsed(SavedState):
         self.assertRegex(
             result.err, rf"tidemark: {self.file}: using the history and rules that the daemon saved \S+( \S+)? ago\n"
         )
-        self.assertIn("1 subscription in 1 group. Approving all would free 20.0 kB.", result.err)
+        self.assertIn("1 subscription in 1 group. Approving the whole plan would free 20.0 kB.", result.err)
         self.assertNotIn("inactivity is an estimate", result.out)
         self.assertIn(
             '{subscription: "gone", topic: "persistent://acme/shop/orders", keep: false, state: "abandoned",',

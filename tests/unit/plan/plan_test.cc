@@ -161,7 +161,7 @@ TEST_CASE("the plan estimates disk usage after a removal by dividing the freed b
   REQUIRE(plan.notes.outcome.disks.size() == 2);
   CHECK(std::round(100 * plan.notes.outcome.disks[0].usage_after) == 20);
   CHECK(std::round(100 * plan.notes.outcome.disks[1].usage_after) == 40);
-  CHECK(plan::plan_summary(plan).at(0).ends_with(outcome_sentence("Approving all", plan.notes.outcome)));
+  CHECK(plan::plan_summary(plan).at(0).ends_with(outcome_sentence("Approving the whole plan", plan.notes.outcome)));
 }
 
 TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {

@@ -50,7 +50,7 @@ def test_plan_shows_the_risks_and_approves_nothing(cleanup, broker, case):
 def test_reported_freed_bytes_change_when_approvals_are_edited_in_the_plan_file(cleanup, broker):
     cleanup.plan(rolling_deployment(), approve=False)
     for text in (cleanup.summary, cleanup.file.read_text()):
-        assert "The plan lists 4 subscriptions in 2 groups. Approving all would free 40.0 kB." in text
+        assert "The plan lists 4 subscriptions in 2 groups. Approving the whole plan would free 40.0 kB." in text
     cleanup.edit("approved: false", "approved: true")
     assert (
         "Approved: 3 subscriptions, freeing 20.0 kB. Waiting for approval: 1 subscription, freeing another 20.0 kB."

@@ -71,7 +71,7 @@ def test_every_output_has_the_same_outcome(cleanup, broker, bookie, threshold, g
         bookie.configuration["majorCompactionThreshold"] = threshold
     cleanup.plan(*leaks(gb_per_day), arguments=urls(bookie))
     assert outcome(headline_of(run("scan", broker.url, *urls(bookie)).out), "Removing them") == expected
-    assert outcome(cleanup.summary, "Approving all") == expected
+    assert outcome(cleanup.summary, "Approving the whole plan") == expected
     assert outcome(cleanup.run().out, "The approved removals") == expected
     assert outcome(cleanup.review("no", code=2), "The approved removals") == expected
 
@@ -102,5 +102,5 @@ def test_no_usage_is_promised_if_the_bookies_hold_unequal_amounts(cleanup, broke
         expected = (
             " would free 60.0 GB; the effect on each disk is unknown, because the bookies hold unequal amounts of data."
         )
-        assert outcome(cleanup.summary, "Approving all") == expected
+        assert outcome(cleanup.summary, "Approving the whole plan") == expected
         assert expected in headline_of(run("scan", broker.url, *urls(bookie, second, third)).out)

@@ -159,7 +159,8 @@ class Command(Case):
     def test_plan_from_a_recording_has_the_same_cursors_and_sizes_as_its_replay(self):
         result = run("plan", "--from", RECORDING, "--set", "detect.abandoned_after=5s", "--format", "json")
         self.assertRegex(
-            result.err, r"(?s)lists 4 subscriptions in \d groups. Approving all would free 78.9 kB.*Skipped: 3\."
+            result.err,
+            r"(?s)lists 4 subscriptions in \d groups. Approving the whole plan would free 78.9 kB.*Skipped: 3\.",
         )
         replayed = run("replay", RECORDING, "--set", "detect.abandoned_after=5s", "--format", "json").json()["cursors"]
         expected = {
