@@ -68,7 +68,9 @@ inline model::FreedByRemoval take_passed_bytes(std::vector<model::CursorVerdict>
   model::FreedByRemoval::Chain chain;
   for (auto at = slowest_first.begin(); at != slowest_first.end(); ++at) {
     const std::int64_t end = std::next(at) != slowest_first.end() ? std::next(at)->first : total;
-    chain.push_back({at->second, end < 0 ? model::kUnknownSize : model::FreedStorage{.bytes = end - at->first}});
+    const std::int64_t bytes = end - at->first;
+    const model::FreedStorage freed{bytes, std::min(bytes, offloaded_or_zero(cursors[at->second]).reclaimable)};
+    chain.push_back({at->second, end < 0 ? model::kUnknownSize : freed});
   }
   return {{chain}};
 }

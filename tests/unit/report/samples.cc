@@ -137,7 +137,7 @@ std::shared_ptr<const model::TopicView> topic(const std::string& name, const std
   view->rate_in = 2.5;
   view->messages_in = 10;
   view->bytes_in = 4000;
-  view->cursors.resize(2);
+  view->cursors.resize(name == kAudit ? 3 : 2);
   view->cursors[0].consumers = view->cursors[1].consumers = 3;
   view->cursors[1].kind = model::CursorKind::kReader;
   return view;
