@@ -35,7 +35,7 @@ TEST_CASE("the step for retained data reads the policy where it is set, and free
   CHECK(scan.step(0).data == Cause::kRetention);
   CHECK(scan.step(0).remedy.effect == Effect::kStopsGrowth);
   CHECK(scan.step(0).remedy.command.text() == command);
-  CHECK(scan.step(0).held_bytes / kGb == 2 * 60);
+  CHECK(scan.step(0).held_bytes / kGb == std::int64_t{2} * 60);
   CHECK_FALSE(scan.step(0).frees_bytes);
 }
 
@@ -43,7 +43,7 @@ TEST_CASE("the step for retained data holds only what is not in tiered storage")
   FilledCluster cluster(0.88, {archive(3)});
   cluster.topics[0].edit_ledger = [](model::Ledger& ledger) { ledger.offloaded = ledger.id < 108; };  // 18 days
   const AdvisedScan scan(cluster);
-  CHECK(scan.only_step("retention").held_bytes / kGb == 2 * 6);
+  CHECK(scan.only_step("retention").held_bytes / kGb == std::int64_t{2} * 6);
 }
 
 TEST_CASE("a failing offload has its own step beside a larger topic of the same retention policy") {
@@ -57,7 +57,7 @@ TEST_CASE("a failing offload has its own step beside a larger topic of the same 
   const Action& step = scan.only_step("offload");
   CHECK(step.remedy.instruction.find("acme/larger/failing") != std::string::npos);
   CHECK(step.remedy.effect == Effect::kReleases);
-  CHECK(step.held_bytes / kGb == 2 * 19);
+  CHECK(step.held_bytes / kGb == std::int64_t{2} * 19);
 }
 
 TEST_CASE("an open ledger counts as retained if a rollover would free nothing") {

@@ -91,7 +91,7 @@ TEST_CASE("the step for idle backlogs on one topic has the size of the largest")
   cluster.topics[0].other_cursors.push_back(stopped("web-6tqg7r5tvm-x2k4p", 5));
   const AdvisedScan scan(cluster);
   const Action& step = scan.only_step("idle");
-  CHECK(step.held_bytes / kGb == 2 * 18);
+  CHECK(step.held_bytes / kGb == std::int64_t{2} * 18);
   CHECK(step.remedy.reason.find(format_bytes(18 * kGb)) != std::string::npos);
 }
 

@@ -1,5 +1,5 @@
 // On generated clusters, every step, page and selection must show the members and bytes of its printed command's plan.
-#include <rapidjson/document.h>
+#include <yaml-cpp/yaml.h>
 
 #include <algorithm>
 #include <array>
@@ -111,14 +111,12 @@ class Scanned {
     return written;
   }
 
-  rapidjson::Document get(http::ServerResponse (*endpoint)(const monitor::PollResult&, web::Query&),
-                          const std::string& parameters) const {
+  YAML::Node get(http::ServerResponse (*endpoint)(const monitor::PollResult&, web::Query&),
+                 const std::string& parameters) const {
     web::Query query(parameters);
     const http::ServerResponse response = endpoint(poll, query);
     REQUIRE(response.status == 200);
-    rapidjson::Document document;
-    document.Parse(std::string(*response.body).c_str());
-    return document;
+    return YAML::Load(*response.body);  // JSON is YAML
   }
 
   monitor::PollResult poll;
@@ -163,18 +161,18 @@ void check_steps(const Scanned& scan, Reached& reached) {
 // Returns the plan of the command, or an empty one if there is no command.
 plan::Plan check_dialog(const Scanned& scan, const std::string& parameters, Reached& reached) {
   INFO(parameters);
-  const rapidjson::Document dialog = scan.get(web::get_plan_command, parameters);
+  const YAML::Node dialog = scan.get(web::get_plan_command, parameters);
   if (dialog["command"].IsNull()) return {};
-  plan::Plan written = scan.plan_of(dialog["command"].GetString());
-  const rapidjson::Value& shown = dialog["plan"];
-  CHECK(shown["subscriptions"].GetUint64() == written.removals().size());
-  CHECK(shown["frees_bytes"].GetInt64() == written.frees().bytes);
-  CHECK(shown["frees_offloaded_bytes"].GetInt64() == written.frees().offloaded_bytes);
-  for (const rapidjson::Value& skip : shown["skipped"].GetArray()) {
+  plan::Plan written = scan.plan_of(dialog["command"].Scalar());
+  const YAML::Node shown = dialog["plan"];
+  CHECK(shown["subscriptions"].as<std::size_t>() == written.removals().size());
+  CHECK(shown["frees_bytes"].as<std::int64_t>() == written.frees().bytes);
+  CHECK(shown["frees_offloaded_bytes"].as<std::int64_t>() == written.frees().offloaded_bytes);
+  for (const YAML::Node& skip : shown["skipped"]) {
     CHECK(std::ranges::none_of(written.removals(), [&](const plan::PlannedRemoval* removal) {
-      return removal->topic == skip["topic"].GetString() && removal->subscription == skip["subscription"].GetString();
+      return removal->topic == skip["topic"].Scalar() && removal->subscription == skip["subscription"].Scalar();
     }));
-    reached["protection"] += std::string(skip["reason"].GetString()).starts_with("protected") ? 1 : 0;
+    reached["protection"] += skip["reason"].Scalar().starts_with("protected") ? 1 : 0;
     ++reached["skip"];
   }
   reached["tiered storage"] += written.frees().offloaded_bytes > 0 ? 1 : 0;
@@ -184,13 +182,13 @@ plan::Plan check_dialog(const Scanned& scan, const std::string& parameters, Reac
 void check_topic_page(const Scanned& scan, const std::string& parameters, Reached& reached) {
   INFO(parameters);
   const plan::Plan written = check_dialog(scan, parameters, reached);
-  const rapidjson::Document page = scan.get(web::get_topic, parameters + "&ignore_missing=true");
+  const YAML::Node page = scan.get(web::get_topic, parameters + "&ignore_missing=true");
   if (page["selection"].IsNull()) {
     CHECK(written.groups.empty());
     return;
   }
-  CHECK(page["selection"]["removable"].GetUint64() == written.removals().size());
-  CHECK(page["selection"]["all_partitions"]["frees_bytes"].GetInt64() == written.frees().bytes);
+  CHECK(page["selection"]["removable"].as<std::size_t>() == written.removals().size());
+  CHECK(page["selection"]["all_partitions"]["frees_bytes"].as<std::int64_t>() == written.frees().bytes);
   reached["ticks"] += written.frees().has_data() ? 1 : 0;
   if (parameters.find("search=web-") == std::string::npos) return;
   for (const plan::PlannedRemoval* removal : written.removals()) CHECK(removal->subscription.starts_with("web-"));
