@@ -372,7 +372,7 @@ paths:
                 on_other_partitions: []
                 missing: []
                 selection:
-                  summary: Removing 1 subscription frees 2.0 kB (1.0 kB on the bookies, 1.0 kB in tiered storage).
+                  summary: Removing 1 subscription frees 2.0 kB (1.0 kB on bookies, 1.0 kB offloaded).
                   subscriptions: 1
                   removable: 1
                   total_skipped: 0

@@ -239,7 +239,8 @@ def test_topic_shows_what_a_selection_frees(browser, demo):
 
 def test_finding_shows_the_evidence_that_its_remedy_refers_to(browser, demo, axe_violations):
     browser.open(demo + fragment("findings", rule="stale_topic_metadata"))
-    browser.wait_text(".next-step", api(demo, "findings/search", rule="stale_topic_metadata")["findings"][0]["remedy"])
+    remedy = api(demo, "findings/search", rule="stale_topic_metadata")["findings"][0]["remedy"]
+    browser.wait_text(".next-step", remedy.replace("`", ""))  # The page shows a quoted word as code.
     browser.click("summary")
     browser.wait_text(".facts", "Names persistent://shop/imports/feed-partition-2")
     assert axe_violations() == []

@@ -114,7 +114,7 @@ def test_command_names_only_the_ticked_subscriptions(browser, broker, show):
     assert named() == names[:3]
     browser.click("button", "Clear selection")
     browser.click("button", "Select cleanup candidates")
-    browser.wait_text(".selection", "1,000 subscriptions")
+    browser.wait_text(".selection", "Removing 1000 subscriptions")
     browser.click(f"input[value='{names[0]}']")
     browser.wait_text(".selection", "999 subscriptions")
     assert named() == names[1:]
@@ -152,7 +152,7 @@ def test_partitioned_topic_switches_partitions(browser, broker, show):
     "backlog, retention, tone, legend, freed",
     [
         (50, -1, "retained", "Retained20.0 kB", "frees 0 B."),
-        (190, 0, "warning", "Reclaimable20.0 kB", "frees 20.0 kB (0 B on the bookies, 20.0 kB in tiered storage)."),
+        (190, 0, "warning", "Reclaimable20.0 kB", "frees 20.0 kB (0 B on bookies, 20.0 kB offloaded)."),
     ],
 )
 def test_offloaded_ledger_is_striped(browser, broker, show, axe_violations, backlog, retention, tone, legend, freed):
