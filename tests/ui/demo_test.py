@@ -5,6 +5,7 @@ import re
 import pytest
 from selenium.webdriver.common.keys import Keys
 
+from support.demo import running_demo
 from ui.browser import DEMO_PAGES, GROUP_TOPIC, LEAK, api, column, fragment, plan_arguments, size_in
 from ui.proxy import Proxy
 
@@ -49,21 +50,23 @@ def test_phone_shows_the_sizes_without_scrolling_sideways(browser, demo, page):
     assert browser.run("return document.querySelector('table').getBoundingClientRect().right") <= 390
 
 
-def test_first_screen_has_the_critical_findings_both_forecasts_and_the_step(browser, demo):
+def test_first_screen_has_the_critical_findings_and_the_step(browser, demo):
     browser.emulate(width=1280, height=800)
     browser.open(demo)
-    step = api(demo, "overview")["disk_after_step"]["step"]
     screen = " ".join(browser.texts(".answer, .outlook"))
-    for text in (
-        "read-only in",
-        "delayed messages expired",
-        "Replicator has a backlog",
-        f"Forecast without step {step}",
-        f"With step {step}",
-        "tidemark plan",
-    ):
+    for text in ("read-only in", "delayed messages expired", "Replicator has a backlog", "tidemark plan"):
         assert screen.count(text) == 1, text
+    assert "With step" not in screen  # These bookies hold unequal amounts of data, so no usage is promised.
     assert browser.run("return document.querySelector('.steps').getBoundingClientRect().bottom") <= 800
+
+
+def test_first_screen_has_both_forecasts_if_the_step_promises_a_usage(browser, tmp_path):
+    with running_demo(tmp_path) as url:
+        browser.open(url)
+        step = api(url, "overview")["disk_after_step"]["step"]
+        screen = " ".join(browser.texts(".answer, .outlook"))
+        browser.driver.get("about:blank")
+    assert screen.count(f"Forecast without step {step}") == screen.count(f"With step {step}") == 1
 
 
 def test_subscription_page_shows_the_consumer_that_names_the_owner(browser, demo):
