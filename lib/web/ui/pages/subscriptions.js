@@ -21,8 +21,7 @@ import { useOverview, withOverview } from "../state/use_overview.js";
 const MAX_ROWS = 10000; // the API's limit for offset
 const GROUP_FINDINGS = 5;
 
-/** @type {Subscription["state"][]} */
-const STATES = [...FINDING_STATES.split(","), "unknown", "ok"];
+const STATES = /** @type {Subscription["state"][]} */ ([...FINDING_STATES.split(","), "unknown", "ok"]);
 
 /** @param {Route} route */
 function filterOf({ params: { search, state, namespace, owner, unknown_owner: unknownOwner, topic, group } }) {
