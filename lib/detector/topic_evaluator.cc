@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "base/rounded.h"
 #include "base/text/escape.h"
+#include "detector/cursor/notice.h"
 #include "detector/cursor/usual_pause.h"
 #include "detector/cursor/verdict.h"
 #include "detector/forecast/constants.h"
@@ -158,6 +159,8 @@ void store_verdict(const CursorContext& c, const model::CursorVerdict& verdict, 
     history.pinned.offloaded.pinned = c.pin.offloaded_bytes;
     history.pinned.samples.add({c.snapshot.at_ms, *c.pin.bytes}, c.abandoned_after);
   }
+  history.verdict.leftover_since_ms = verdict.leftover_since_ms;
+  if (verdict.silence && is_consumerless(last_known_state(verdict))) history.verdict.kept_ms = c.now;
   if (verdict.state == State::kUnknown) return;
   if (log::debug_enabled() && history.verdict.state != verdict.state) {
     log::debug("detect",
@@ -245,6 +248,7 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
     annotate(cursors_[i], result_.cursors[i]);
   }
   fill_protections();
+  fill_notices();
   fill_reclaimable();
   const bool shadow = !slowest_ && protections_.is_shadow(*topic_);
   for (auto& verdict : result_.cursors) {
@@ -435,6 +439,15 @@ void TopicEvaluator::fill_protections() {
     if (!is_inactive(verdict)) continue;
     if (!found[i].empty() && verdict.protection == model::Protection::kNone) verdict.protection = *found[i].begin();
     if (is_muted(verdict)) verdict.severity = model::Severity::kInfo;
+  }
+}
+
+void TopicEvaluator::fill_notices() {
+  for (std::size_t i = 0; i < cursors_.size(); ++i) {
+    model::CursorVerdict& verdict = result_.cursors[i];
+    verdict.leftover_since_ms = leftover_since(cursors_[i], verdict);
+    const std::vector<model::FoundNotice> notices = notices_for(snapshot_, verdict);
+    if (!notices.empty()) verdict.notice_due_ms = notices.front().notice.due_ms;
   }
 }
 

@@ -47,6 +47,7 @@ class TopicEvaluator {
   void annotate(const history::Topic& topic_history, model::Finding& finding) const;
   // Records for each cursor why a cleanup should keep it, if there is a reason.
   void fill_protections();
+  void fill_notices();
   // Computes the bytes freed by removing the slowest cursors, and by removing all cleanup candidates.
   void fill_reclaimable();
   void project_topic_growth(const EvaluatedTopic& evaluated);

@@ -157,6 +157,12 @@ struct CursorVerdict {
   OptionalTime no_consumer_since_ms;  // it is proven that no consumer has been connected after this time
   // Set while `consumer_gone` is so recent that the consumer may only be reconnecting: when the plan stops waiting.
   OptionalTime reconnect_wait_end_ms;
+  // Since when the subscription has been abandoned, unused or suspect, with no use, keep or silence. For a partitioned
+  // subscription, that must hold on every partition.
+  OptionalTime leftover_since_ms;
+  // Set if a Notice covers the subscription: a cleanup may remove it from this time on. It is on the brokers' clock,
+  // and can be in the past. Show only the value of a results::Subscription, because a notice needs every partition.
+  OptionalTime notice_due_ms;
   OptionalTime state_since_ms;  // when the cursor entered its current state
   OptionalTime created_ms;
   // Set instead of `created_ms` if the subscription is newer than the last read of its topic's metadata.

@@ -39,7 +39,7 @@ struct NamespaceView {
   std::vector<std::string> replication_clusters;   // the namespace's replication clusters; empty if not reported
   std::vector<DispatchRate> topic_dispatch_rates;  // for all subscriptions of a topic together
   std::vector<DispatchRate> subscription_dispatch_rates;
-  std::map<std::string, std::string> properties;  // without the keeps
+  std::map<std::string, std::string> properties;  // the owner and the notices
   SharedOptional<Keeps> keeps;                    // empty if the namespace has none
   // Results of the last two checks that the namespace's topic list agrees with its partitioned topics, stored metadata
   // and loaded topics. The checks are at least a minute apart. Either may be null.

@@ -1,6 +1,6 @@
 #pragma once
 // The properties of namespaces and subscriptions that Tidemark uses. Others can hold secrets, and are not decoded.
-// keeps.h describes the namespace properties that start with "tidemark.keep:".
+// keeps.h and notices.h describe the namespace properties that start with "tidemark.keep:" and "tidemark.notice:".
 
 #include <array>
 #include <string_view>

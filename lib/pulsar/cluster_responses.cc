@@ -12,6 +12,7 @@
 #include "base/syntax.h"
 #include "base/text.h"
 #include "base/tokens.h"
+#include "model/notices.h"
 #include "model/properties.h"
 #include "pulsar/response_shapes.h"
 
@@ -255,7 +256,7 @@ struct Schema {
 };
 
 bool is_used_namespace_property(std::string_view key) {
-  return key == model::kOwnerProperty || model::is_keep_key(key);
+  return key == model::kOwnerProperty || model::is_keep_key(key) || model::is_notice_key(key);
 }
 
 const formats::Shape<Policies>& policies_shape() {

@@ -176,6 +176,8 @@ class Converter {
     if (verdict.state != model::State::kUnknown) out.set_state(to_saved(verdict.state));
     if (verdict.state_since_ms) out.set_state_since_ms(write_time(*verdict.state_since_ms));
     if (verdict.stuck_since_ms) out.set_stuck_since_ms(write_time(*verdict.stuck_since_ms));
+    if (verdict.leftover_since_ms) out.set_leftover_since_ms(write_time(*verdict.leftover_since_ms));
+    if (verdict.kept_ms) out.set_kept_ms(write_time(*verdict.kept_ms));
     if (verdict.severity != model::Severity::kInfo) out.set_severity(to_saved(verdict.severity));
     if (verdict.drain != model::Drain::kNone) out.set_drain(to_saved(verdict.drain));
     if (verdict.consumer_gone) out.set_consumer_gone(true);
@@ -188,6 +190,8 @@ class Converter {
     verdict.state = from_saved(in.state());
     if (in.has_state_since_ms()) verdict.state_since_ms = read_time(in.state_since_ms());
     if (in.has_stuck_since_ms()) verdict.stuck_since_ms = read_time(in.stuck_since_ms());
+    if (in.has_leftover_since_ms()) verdict.leftover_since_ms = read_time(in.leftover_since_ms());
+    if (in.has_kept_ms()) verdict.kept_ms = read_time(in.kept_ms());
     verdict.severity = from_saved(in.severity());
     verdict.drain = from_saved(in.drain());
     verdict.consumer_gone = in.consumer_gone();

@@ -102,6 +102,8 @@ void add_partition(Subscription& to, const model::CursorVerdict& other) {
   if (to.protection == model::Protection::kNone) to.protection = other.protection;
   to.consumer_gone = to.consumer_gone && other.consumer_gone;
   to.reconnect_wait_end_ms = later_of(to.reconnect_wait_end_ms, other.reconnect_wait_end_ms);
+  for (const auto time : {&Verdict::leftover_since_ms, &Verdict::notice_due_ms})
+    to.*time = other.*time ? not_before(to.*time, other.*time) : std::nullopt;
   to.stale = to.stale || other.stale;
 }
 

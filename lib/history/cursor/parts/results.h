@@ -43,6 +43,8 @@ struct LastVerdict {
   // Since when the cursor has not advanced, as last reported while it was stuck. Empty once it moves. The broker's
   // timestamps that showed this are lost when the topic is reloaded.
   OptionalTime stuck_since_ms;
+  OptionalTime leftover_since_ms;  // see model::CursorVerdict
+  OptionalTime kept_ms;            // the last poll at which a keep or a silence applied while no consumer was connected
   model::Severity severity = model::Severity::kInfo;
   model::Drain drain = model::Drain::kNone;
   bool consumer_gone = false;  // see model::CursorVerdict
