@@ -1,5 +1,7 @@
 #pragma once
 
+#include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,8 +17,10 @@ struct CleanupArguments {
   SelectionArguments selection;
   std::vector<std::string> approve;
   std::vector<std::string> keep;
-  std::string reason;       // the value of the keeps that `keep` sets
-  bool keeps_only = false;  // store the keeps, and remove nothing
+  std::string reason;                       // the value of the keeps that `keep` sets
+  bool keeps_only = false;                  // store the keeps, and remove nothing
+  std::string notice;                       // the notice period; empty to remove at once
+  std::optional<std::size_t> max_removals;  // a run with more due removals changes nothing
   bool compact = false;
   bool apply = false;
   bool verbose = false;

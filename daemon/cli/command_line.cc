@@ -545,6 +545,14 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
                   "glob like a group's name, such as 'web-*', means only that group. Other wildcards match "
                   "only generated names, but a lone '*' matches all (repeatable)")
       ->needs("plan");
+  add_nonempty_option(app, "--notice", "DURATION", arguments.notice,
+                      "Announce the approved groups, and remove only the members that were announced at least this "
+                      "long ago, such as 30d. Needs a daemon's history")
+      ->needs("plan");
+  app.add_option("--max-removals", arguments.max_removals, "Change nothing if more than N subscriptions are due")
+      ->type_name("N")
+      ->check(CLI::Range(0, INT32_MAX).description(""))
+      ->needs("plan");
   auto* keep = add_list_option(app, "--keep", "NAME", arguments.keep,
                                "Keep the plan's subscriptions with this name, or in this group. With --apply, "
                                "store that in Pulsar, so that every later cleanup keeps them too (repeatable)")
