@@ -108,14 +108,23 @@ CLI::Option* add_list_option(CLI::App& command, const char* name, const char* ty
   return command.add_option(name, values, help)->type_name(type)->allow_extra_args(false)->take_all();
 }
 
-void add_choice_option(CLI::App& command, const char* name, const std::vector<std::string>& choices, std::string& value,
-                       const char* help) {
-  command.add_option(name, value, help)
+CLI::Option* add_choice_option(CLI::App& command, const char* name, const std::vector<std::string>& choices,
+                               std::string& value, const char* help) {
+  return command.add_option(name, value, help)
       ->type_name(fmt::to_string(fmt::join(choices, "|")))
       ->check([choices](const std::string& text) -> std::string {
         if (std::ranges::find(choices, text) != choices.end()) return "";
         return fmt::format("'{}' is not one of {}", text, fmt::join(choices, ", "));
       });
+}
+
+// Adds --format. `choices` has either "text" or "table", and the other word is a synonym for it.
+CLI::Option* add_format_option(CLI::App& command, const std::vector<std::string>& choices, std::string& value,
+                               const char* help) {
+  const std::string readable = std::ranges::find(choices, "table") != choices.end() ? "table" : "text";
+  return add_choice_option(command, "--format", choices, value, help)->transform([readable](const std::string& text) {
+    return text == "text" || text == "table" ? readable : text;
+  });
 }
 
 void add_credential_options(CLI::App& command, CredentialArguments& credentials) {
@@ -221,8 +230,7 @@ void add_listen_option(CLI::App& command, ConfigArguments& common, std::string_v
 }
 
 void add_output_options(CLI::App& command, OutputArguments& output) {
-  add_choice_option(command, "--format", {"table", "json", "csv", "prometheus"}, output.format,
-                    "Output format (default: table)");
+  add_format_option(command, {"table", "json", "csv", "prometheus"}, output.format, "Output format (default: table)");
   add_choice_option(command, "--fail-on", {"info", "warning", "critical", "never"}, output.fail_on,
                     "Exit with 1 if a finding has at least this severity (default: warning)");
   command.add_flag("--all", output.all, "List everything in the table, instead of what fits on one screen");
@@ -272,6 +280,7 @@ void add_options(CLI::App& command, ExplainArguments& explain) {
   add_daemon_option(command, explain.common);
   add_state_option(command, explain.common);
   add_abandoned_after_option(command, explain.common);
+  add_format_option(command, {"text", "json"}, explain.format, "Output format (default: text)");
 }
 
 void add_options(CLI::App& command, CheckArguments& check) {
@@ -280,6 +289,7 @@ void add_options(CLI::App& command, CheckArguments& check) {
   add_prometheus_option(command, check.common);
   command.add_flag("--offline", check.offline, "Only validate the configuration, without the cluster or secret files")
       ->excludes("--client-conf");
+  add_format_option(command, {"text", "json"}, check.format, "Output format (default: text)");
 }
 
 void add_options(CLI::App& command, PlanArguments& plan) {
@@ -308,8 +318,9 @@ void add_options(CLI::App& command, PlanArguments& plan) {
       ->needs("--subscription");
   add_nonempty_option(command, "--min-bytes", "SIZE", plan.min_bytes, "Leave out the groups that free less, e.g. 100MB")
       ->excludes("--what-if");
-  add_choice_option(command, "--format", {"yaml", "json", "text"}, plan.format,
-                    "Output format; text is a list for people (default: yaml, or text with --what-if)");
+  add_format_option(command, {"yaml", "json", "text"}, plan.format,
+                    "Output format; with one --owner, text is a message to that owner (default: a table on a "
+                    "terminal or with --what-if, otherwise yaml)");
   add_nonempty_option(command, "--out,-o", "FILE", plan.out, "Output file (default: standard output)");
 }
 

@@ -35,6 +35,7 @@ struct ExplainArguments {
   ConfigArguments common;
   std::string topic;
   std::string subscription;
+  std::string format = "text";
   advice::Invocation invocation;  // the user's arguments, repeated in suggested commands
 };
 int run(const ExplainArguments& arguments);
@@ -42,6 +43,7 @@ int run(const ExplainArguments& arguments);
 struct CheckArguments {
   ConfigArguments common;
   bool offline = false;
+  std::string format = "text";
 };
 int run(const CheckArguments& arguments);
 
