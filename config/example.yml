@@ -80,8 +80,8 @@ poll:
   topic_requests_per_second: auto
   # Rate limit per cluster for reading the metadata of unloaded topics. auto starts at 20 and rises to 500 as requests queue up.
   metadata_requests_per_second: auto
-  # Maximum concurrent stats requests per broker.
-  requests_in_flight: 2
+  # Maximum concurrent stats requests per broker. auto is 2 for the daemon, and rises to 16 in a scan while the broker responds quickly.
+  requests_in_flight: auto
   # Timeout for each request other than broker stats.
   request_timeout: 30s
   # Broker stats can be hundreds of megabytes, so they have separate idle and total timeouts.

@@ -55,7 +55,7 @@ Result<std::unique_ptr<AdminSession>> AdminSession::create(const config::Setting
   session->bookies_ = connection->bookies;
   session->request_timeout_ = settings.poll.request_timeout;
   const auto poll = monitor::inventory_options_from_settings(settings, cluster, *connection);
-  const collect::RequestLimits limits{poll.requests_in_flight, poll.topic_rate(SIZE_MAX), poll.metadata_rate(SIZE_MAX)};
+  const collect::RequestLimits limits{poll.stats_in_flight(), poll.topic_rate(SIZE_MAX), poll.metadata_rate(SIZE_MAX)};
   session->configured_url_ = connection->seed;
   session->identity_ = connection->identity();
   session->client_ = std::move(*client);

@@ -84,7 +84,8 @@ def config_keys():
 
 def key_schema(name, kind):
     if kind.endswith(", or auto"):
-        return {**key_schema(name, kind.removesuffix(", or auto")), "type": ["number", "string"], "pattern": "^auto$"}
+        number = key_schema(name, kind.removesuffix(", or auto"))
+        return {**number, "type": [number["type"], "string"], "pattern": "^auto$"}
     if kind.startswith("one of "):
         return {"enum": kind.removeprefix("one of ").split(", ")}
     if match := re.fullmatch(r"(integer|number) from (\S+) to (\S+)", kind):

@@ -139,9 +139,9 @@ std::vector<Key> poll_section_keys() {
   return {
       row("poll.interval", in(&Poll::interval), kIntervalRange, "How often to fetch broker stats, which brokers refresh once per minute by default."),
       row("poll.topology_interval", in(&Poll::topology_interval), kIntervalRange, "How often to list namespaces, policies and topics. Every poll lists the brokers and bookies."),
-      row("poll.topic_requests_per_second", in(&Poll::topic_requests_per_second), NumberOrAuto{kRequestRateRange}, "Rate limit per broker for detailed stats requests about individual topics; `auto` starts at 5 and rises to 500 as requests queue up."),
-      row("poll.metadata_requests_per_second", in(&Poll::metadata_requests_per_second), NumberOrAuto{kRequestRateRange}, "Rate limit per cluster for `internal-info` requests, which read unloaded topics from the metadata store; `auto` starts at 20 and rises to 500 as requests queue up."),
-      row("poll.requests_in_flight", in(&Poll::requests_in_flight), IntegerRange{1, 64}, "Maximum number of concurrent stats requests per broker."),
+      row("poll.topic_requests_per_second", in(&Poll::topic_requests_per_second), NumberOrAuto<double>{kRequestRateRange}, "Rate limit per broker for detailed stats requests about individual topics; `auto` starts at 5 and rises to 500 as requests queue up."),
+      row("poll.metadata_requests_per_second", in(&Poll::metadata_requests_per_second), NumberOrAuto<double>{kRequestRateRange}, "Rate limit per cluster for `internal-info` requests, which read unloaded topics from the metadata store; `auto` starts at 20 and rises to 500 as requests queue up."),
+      row("poll.requests_in_flight", in(&Poll::requests_in_flight), NumberOrAuto<int>{{1, 64}}, "Maximum number of concurrent stats requests per broker; `auto` is 2 for the daemon, and rises to 16 in a scan while the broker responds quickly."),
       row("poll.request_timeout", in(&Poll::request_timeout), kTimeoutRange, "Timeout for each request other than broker stats."),
       row("poll.broker_stats_idle_timeout", in(&Poll::broker_stats_idle_timeout), kTimeoutRange, "Maximum time without receiving data during a broker stats request."),
       row("poll.broker_stats_timeout", in(&Poll::broker_stats_timeout), kTimeoutRange, "Timeout for a complete broker stats request."),

@@ -121,7 +121,7 @@ struct Poll {
   Duration topology_interval = std::chrono::minutes{10};
   std::optional<double> topic_requests_per_second;     // Rate limit per broker. Empty means "auto".
   std::optional<double> metadata_requests_per_second;  // Rate limit per cluster. Empty means "auto".
-  int requests_in_flight = 2;                          // Concurrency limit per broker.
+  std::optional<int> requests_in_flight;               // Concurrency limit per broker. Empty means "auto".
   Duration request_timeout = std::chrono::seconds{30};
   // Maximum time without receiving data during a broker stats request.
   Duration broker_stats_idle_timeout = std::chrono::seconds{30};

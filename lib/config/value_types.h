@@ -144,17 +144,18 @@ struct RequiredDuration {
 };
 
 // A number in `range`, or "auto", which is stored as an empty optional.
+template <class Value>
 struct NumberOrAuto {
-  NumberRange range;
+  ValueRange<Value> range;
 
-  Result<std::optional<double>> parse(std::string_view text) const {
-    if (text == "auto") return std::optional<double>{};
+  Result<std::optional<Value>> parse(std::string_view text) const {
+    if (text == "auto") return std::optional<Value>{};
     const auto value = range.parse(text);
     if (!value) return value.error();
     return std::optional(*value);
   }
-  Result<void> check(std::optional<double> value) const { return value ? range.check(*value) : Result<void>{}; }
-  static std::string print(std::optional<double> value) { return value ? NumberRange::print(*value) : "auto"; }
+  Result<void> check(std::optional<Value> value) const { return value ? range.check(*value) : Result<void>{}; }
+  static std::string print(std::optional<Value> value) { return value ? print_value(*value) : "auto"; }
   std::string describe() const { return range.describe() + ", or auto"; }
 };
 

@@ -127,12 +127,36 @@ AdminClient::Queue& AdminClient::find_or_create_queue(const QueueId& id) {
   auto found = queues_.find(id);
   if (found == queues_.end())
     found = queues_.emplace(id, Queue{ConcurrencyLimit(limits_.stats_in_flight), Breakers(timeout_)}).first;
+  found->second.limit.set_max(max_in_flight(id.kind));
+  return found->second;
+}
+
+int AdminClient::max_in_flight(QueueKind kind) const {
   // Limit the concurrency to the number of requests that the rate limit allows in kMaxWaitSeconds. More requests would
   // only wait for their turn, and could keep the poll running past its deadline.
   constexpr double kMaxWaitSeconds = 0.2;
-  const auto useful = std::clamp<double>(limits_.metadata_per_second * kMaxWaitSeconds, 2, kMaxMetadataInFlight);
-  found->second.limit.set_max(id.kind == QueueKind::kMetadata ? static_cast<int>(useful) : limits_.stats_in_flight);
-  return found->second;
+  const auto useful = [](double per_second, int low, int high) {
+    return static_cast<int>(std::clamp<double>(per_second * kMaxWaitSeconds, low, high));
+  };
+  switch (kind) {
+    case QueueKind::kStats:
+      return useful(limits_.stats_per_second, limits_.stats_in_flight, limits_.max_stats_in_flight);
+    case QueueKind::kMetadata:
+      return useful(limits_.metadata_per_second, 2, kMaxMetadataInFlight);
+    case QueueKind::kOther:
+      break;
+  }
+  return limits_.stats_in_flight;
+}
+
+// A request that goes directly to a broker needs no remembered owner, because the broker stats have named the owner.
+// The broker list may have changed since the redirect, so the transport checks the owner again before each request.
+std::optional<urls::Origin> AdminClient::remembered_owner(const Call& call) const {
+  if (!call.follows_redirects || !transport_.broker_count_behind_url()) return std::nullopt;
+  std::optional<urls::Origin> owner = owners_.find(call.request, now());
+  if (!owner || !ejection_reason(*owner).empty() || !transport_.allows_redirect(call.request, *owner))
+    return std::nullopt;
+  return owner;
 }
 
 int AdminClient::allowed_in_flight(const QueueId& id) {
@@ -270,7 +294,8 @@ asio::awaitable<void> AdminClient::wait_for_rate_limits(const Call* call) {
   co_await sleep_until(queue.rate.reserve(now(), spacing));
   if (call->queue.kind == QueueKind::kMetadata)
     co_await sleep_until(metadata_rate_.reserve(now(), kSecond / limits_.metadata_per_second));
-  co_await sleep_until(servers_[transport_.origin_of(call->request)].throttle.reserve(now()));
+  const urls::Origin first_server = remembered_owner(*call).value_or(transport_.origin_of(call->request));
+  co_await sleep_until(servers_[first_server].throttle.reserve(now()));
 }
 
 // Waits before a retry, with exponential backoff and jitter. Five retries wait for over a second in total, which
@@ -300,8 +325,9 @@ asio::awaitable<Attempt> AdminClient::send_to_owner(const Call* call, http::Body
   options.may_send = call->may_send;
   const auto started = now();
   for (std::size_t attempts = 1;; ++attempts) {
-    call->on_attempt();
-    auto attempt = co_await send_once(call->request, options, sink);
+    auto attempt = co_await send_to_first_server(call, options, sink);
+    if (transport_.broker_count_behind_url())
+      owners_.update(call->request, attempt.url_host.value_or(options.server), attempt, now());
     if (!attempt.ended_at_redirect() || !call->follows_redirects) co_return attempt;
     if (attempt.connect_failed) eject(attempt);
     auto& owner = servers_[*attempt.server];
@@ -315,6 +341,24 @@ asio::awaitable<Attempt> AdminClient::send_to_owner(const Call* call, http::Body
     // keeps concurrent requests from always reaching the same broker through a round-robin balancer.
     options.new_connection = random_() % 4 != 0;
   }
+}
+
+// Sends a request to the topic's remembered owner, or else to `options.server`.
+asio::awaitable<Attempt> AdminClient::send_to_first_server(const Call* call, AttemptOptions options,
+                                                           http::BodySink sink) {
+  if (const std::optional<urls::Origin> owner = remembered_owner(*call)) {
+    AttemptOptions direct = options;
+    direct.server = *owner;
+    direct.may_change_host = false;
+    call->on_attempt();
+    Attempt attempt = co_await send_once(call->request, direct, sink);
+    // If the owner has stopped, the configured URL knows the new one. A DELETE must closely follow its guards, so it
+    // goes there only if the connection has failed at once.
+    const bool is_in_time = call->method == http::Method::kGet || attempt.took < std::chrono::seconds{1};
+    if (attempt.head || !attempt.connect_failed || !is_in_time) co_return attempt;
+  }
+  call->on_attempt();
+  co_return co_await send_once(call->request, options, sink);
 }
 
 asio::awaitable<Attempt> AdminClient::send_once(inventory::Request request, AttemptOptions options,

@@ -16,6 +16,7 @@
 #include "poller/collect/canaries.h"
 #include "poller/collect/limits.h"
 #include "poller/collect/observer.h"
+#include "poller/collect/topic_owners.h"
 #include "poller/collect/transport.h"
 
 namespace tidemark::collect {
@@ -36,10 +37,12 @@ struct QueueId {
 };
 
 struct RequestLimits {
-  // Concurrent stats requests per broker. The broker's metadata queue also starts at this concurrency.
+  // The number of concurrent requests with which every queue starts. A queue of the kind kOther stays at this number.
   int stats_in_flight = 1;
   double stats_per_second = 1;     // stats requests per second to each broker
   double metadata_per_second = 1;  // metadata requests per second to all brokers together
+  // A broker's stats queue grows to this many concurrent requests while the broker responds quickly.
+  int max_stats_in_flight = stats_in_flight;
 };
 
 inline constexpr int kMaxMetadataInFlight = 16;
@@ -164,6 +167,9 @@ class AdminClient {
   enum class FailureAction : std::uint8_t { kRetry, kPostpone, kGiveUp };
 
   Queue& find_or_create_queue(const QueueId& id);
+  int max_in_flight(QueueKind kind) const;
+  // Returns the broker to which the request can go instead of the configured URL, if there is one.
+  std::optional<urls::Origin> remembered_owner(const Call& call) const;
   std::string ejection_reason(const urls::Origin& origin) const;
   // Temporarily stops topic requests to the server of the failed attempt.
   void eject(const Attempt& attempt);
@@ -178,6 +184,7 @@ class AdminClient {
   // coroutine frame of send().
   boost::asio::awaitable<Response> send_with_retries(const Call* call, FailedAttempts* failures);
   boost::asio::awaitable<Attempt> send_to_owner(const Call* call, http::BodySink sink);
+  boost::asio::awaitable<Attempt> send_to_first_server(const Call* call, AttemptOptions options, http::BodySink sink);
   boost::asio::awaitable<Attempt> send_once(inventory::Request request, AttemptOptions options, http::BodySink sink);
   boost::asio::awaitable<Attempt> send_probe(HealthProbe probe);
   boost::asio::awaitable<void> wait_for_rate_limits(const Call* call);
@@ -195,6 +202,7 @@ class AdminClient {
   Instant deadline_ = Instant::max();
   std::map<QueueId, Queue> queues_;
   std::map<urls::Origin, Server> servers_;
+  TopicOwners owners_;
   RateLimiter metadata_rate_;
   RetryBudget retry_budget_;
   std::minstd_rand random_;

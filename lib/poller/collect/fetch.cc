@@ -274,6 +274,7 @@ asio::awaitable<Attempt> Fetcher::send_and_follow_redirects(inventory::Request r
       attempt.head = target.error().at(where());
       co_return attempt;
     }
+    attempt.has_changed_path = !redirect_keeps_path(request, *target);
     url = std::move(*target);
     attempt.server = url.origin;
     if (url.origin == options.server) continue;

@@ -69,6 +69,9 @@ class Fetcher final : public Transport {
   // credentials and rejected redirects. A GET for the configured URL tries its hosts until one accepts a connection.
   boost::asio::awaitable<Attempt> send(inventory::Request request, AttemptOptions options,
                                        http::BodySink sink) override;
+  bool allows_redirect(const inventory::Request& request, const urls::Origin& target) const override {
+    return check_redirect(request, origin_of(request), urls::Url(target, request.path)).has_value();
+  }
   std::optional<std::size_t> broker_count_behind_url() const override {
     return uses_configured_url_ ? std::optional(brokers_.size()) : std::nullopt;
   }

@@ -239,7 +239,10 @@ RequestLimits Poller::request_limits() const {
   // two rate limits.
   const auto shared_rate = std::min(topic_rate, options.metadata_rate(SIZE_MAX));
   const bool per_topic = inventory_.state().access.is_per_topic();
-  return {options.requests_in_flight, topic_rate, per_topic ? shared_rate : options.metadata_rate(backlog)};
+  return {.stats_in_flight = options.stats_in_flight(),
+          .stats_per_second = topic_rate,
+          .metadata_per_second = per_topic ? shared_rate : options.metadata_rate(backlog),
+          .max_stats_in_flight = options.max_stats_in_flight()};
 }
 
 std::optional<Job> Poller::next_job(const QueueId& queue) {

@@ -56,6 +56,7 @@ struct Attempt {
   std::optional<urls::Origin> server = {};  // the last server contacted, after redirects; empty if nothing was sent
   bool connect_failed = false;              // `server` accepted no connection
   bool was_refused = false;                 // its host has rejected the connection
+  bool has_changed_path = false;            // a redirect has led to another path
   // If the request was for a URL with several hosts: the host that got it, and the number of other hosts.
   std::optional<urls::Origin> url_host = {};
   std::size_t other_url_hosts = 0;
@@ -73,6 +74,8 @@ class Transport {
   // Sends the request once, and passes the body of a 2xx response to `sink` as it arrives.
   virtual boost::asio::awaitable<Attempt> send(inventory::Request request, AttemptOptions options,
                                                http::BodySink sink) = 0;
+  // Whether the transport would now follow a redirect of the request to the same path on `target`.
+  virtual bool allows_redirect(const inventory::Request& request, const urls::Origin& target) const = 0;
   // Returns the number of known brokers if all requests go through the configured URL, such as a load balancer. Returns
   // nullopt if requests go directly to each broker.
   virtual std::optional<std::size_t> broker_count_behind_url() const = 0;

@@ -26,6 +26,10 @@ struct Options : config::Poll {
   double metadata_rate(std::size_t queued_reads = 0) const {
     return requests_per_second(metadata_requests_per_second, 20, queued_reads);
   }
+  // The number of concurrent stats requests per broker: at first, and at most. With the setting "auto", only a one-time
+  // scan sends more than at first.
+  int stats_in_flight() const { return requests_in_flight.value_or(2); }
+  int max_stats_in_flight() const { return single_scan ? requests_in_flight.value_or(16) : stats_in_flight(); }
 
   std::string seed;     // "host:port" of the configured URL, or "a:port,b:port" if it has several hosts
   std::string cluster;  // configured cluster label; if empty, the name that Pulsar reports is used

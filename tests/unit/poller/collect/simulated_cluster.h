@@ -89,6 +89,9 @@ class SimulatedCluster final : public collect::Transport {
   urls::Origin origin_of(const inventory::Request& request) const override {
     return {/*tls_in=*/false, request.name, 8080};
   }
+  bool allows_redirect(const inventory::Request& /*request*/, const urls::Origin& /*target*/) const override {
+    return false;
+  }
   std::optional<std::size_t> broker_count_behind_url() const override { return std::nullopt; }
   collect::Instant now() const override { return collect::Instant{std::chrono::hours{1000} + elapsed_}; }
 
