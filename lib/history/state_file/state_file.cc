@@ -101,10 +101,11 @@ const char* backup_reason_for(Problem problem) {
 
 }  // namespace
 
-LoadedState read_state_file(const std::string& path, const history::TopicFilter& wanted, history::Extent extent) {
+LoadedState read_state_file(const std::string& path, const history::TopicFilter& wanted, history::Extent extent,
+                            std::size_t max_bytes) {
   // The snapshot of a running daemon lacks its latest polls, just as after a crash.
   const bool has_shut_down = ::access(clean_marker_path(path).c_str(), F_OK) == 0;
-  return read_with_fallback(path, wanted, SIZE_MAX, /*has_crashed=*/!has_shut_down, extent);
+  return read_with_fallback(path, wanted, max_bytes, /*has_crashed=*/!has_shut_down, extent);
 }
 
 // The size is used instead of a measured time, which would vary with the load on the machine.

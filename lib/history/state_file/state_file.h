@@ -36,7 +36,7 @@ struct LoadedState {
 // Reads the state file at `path` without changing anything, so its daemon may be running. See read_state_stream() for
 // the other arguments. Thread-safe.
 LoadedState read_state_file(const std::string& path, const history::TopicFilter& wanted = {},
-                            history::Extent extent = history::Extent::kWhole);
+                            history::Extent extent = history::Extent::kWhole, std::size_t max_bytes = SIZE_MAX);
 
 inline constexpr Duration kMaxSaveInterval = std::chrono::minutes{5};
 
