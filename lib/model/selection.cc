@@ -70,7 +70,12 @@ bool Selection::covers(std::string_view topic) const {
 
 bool Selection::contains(const SelectionSubject& subscription) const {
   if (!owners.empty() && !owners.contains(subscription.owner)) return false;
-  return covers(subscription.topic) && (!has_names() || !matching_globs(subscription).empty());
+  const auto names_its_group = [&](const std::string& text) {
+    return is_group_named(text, subscription.name, subscription.group);
+  };
+  if (!groups.empty() && std::ranges::none_of(groups, names_its_group)) return false;
+  const bool has_globs = !names.empty() || !members.empty();
+  return covers(subscription.topic) && (!has_globs || !matching_globs(subscription).empty());
 }
 
 std::vector<std::string_view> Selection::matching_globs(const SelectionSubject& subscription) const {

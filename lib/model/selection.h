@@ -76,8 +76,9 @@ struct Selection {
 
   // True if the selection is limited to some tenants, namespaces or topics.
   bool has_place() const { return !tenants.empty() || !namespaces.empty() || !topics.empty() || !members.empty(); }
-  // True if the selection names subscriptions or groups. A plan then also lists those that are only idle.
-  bool has_names() const { return !names.empty() || !members.empty(); }
+  // True if a plan also lists the selected subscriptions that are only idle. `groups` alone only narrows the default
+  // plan, so that a scheduled cleanup of a group removes nothing that a cleanup of the whole cluster would leave.
+  bool has_names() const { return !names.empty() || !members.empty() || (includes_idle && !groups.empty()); }
   // True if the selection has one topic and this exact name. A plan then accepts that the subscription may be in use.
   bool singles_out(std::string_view name) const;
 
@@ -86,7 +87,9 @@ struct Selection {
   NameSet topics = {};  // full names; a partitioned topic includes its partitions
   NameSet owners = {};
   NameGlobs names = {};
-  Members members = {};  // never combined with `names`
+  Members members = {};        // never combined with `names`
+  NameSet groups = {};         // names as the scan prints them; see is_group_named()
+  bool includes_idle = false;  // applies to `groups`; see has_names()
 };
 
 // True if a place of Selection::Members is a topic, and not a namespace.

@@ -183,15 +183,22 @@ Evaluation Evaluation::without_private_consumer_fields() const {
   return copy;
 }
 
-Evaluation Evaluation::listing_only(model::NameSet owners) const {
+Evaluation Evaluation::listing_only(model::NameSet owners, model::NameSet groups) const {
   Evaluation copy = *this;
-  copy.listed_.owners = std::move(owners);
-  if (copy.listed_.owners.empty()) return copy;
+  copy.listed_ = {.owners = std::move(owners), .groups = std::move(groups)};
+  if (copy.lists_everything()) return copy;
   std::erase_if(copy.findings, [&](const model::Finding& finding) {
     const bool belongs_to_a_team = finding.ns || finding.topic;
-    return belongs_to_a_team && !copy.listed_.owners.contains(finding.owner);
+    if (!belongs_to_a_team) return false;
+    const std::string name = finding.affected_cursor();
+    std::string group = finding.group;
+    if (!copy.listed_.groups.empty() && finding.topic && !name.empty()) {
+      if (const Result<Subscription> subscription = find_subscription(*finding.topic, name))
+        group = subscription->group;
+    }
+    return !copy.listed_.contains({.topic = {}, .name = name, .group = group, .owner = finding.owner});
   });
-  copy.removed.clear();  // the owner of a deleted cursor is not known
+  copy.removed.clear();  // the owner and the group of a deleted cursor are not known
   return copy;
 }
 

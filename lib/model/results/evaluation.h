@@ -76,11 +76,13 @@ class Evaluation : public model::Measurements {
   // Returns a copy from which no output can get a consumer's address, role or metadata. It shares the packed topics.
   // Those values exist only in the topics, so a finding must never quote them.
   Evaluation without_private_consumer_fields() const;
-  // Returns a copy that lists only the subscriptions and findings of these owners, and the findings about brokers and
-  // bookies. Topics, totals and disks stay whole, and so does find_subscription().
-  Evaluation listing_only(model::NameSet owners) const;
-  // The argument of listing_only(). Empty if everything is listed.
+  // Returns a copy that lists only the subscriptions and findings of these owners and groups, and the findings about
+  // brokers and bookies. Topics, totals and disks stay whole, and so does find_subscription().
+  Evaluation listing_only(model::NameSet owners, model::NameSet groups = {}) const;
+  // The arguments of listing_only(). An empty set does not limit the listing.
   const model::NameSet& listed_owners() const { return listed_.owners; }
+  const model::NameSet& listed_groups() const { return listed_.groups; }
+  bool lists_everything() const { return listed_.owners.empty() && listed_.groups.empty(); }
   bool lists(const Subscription& subscription) const { return listed_.contains(subject_of(subscription)); }
 
   TimeMs at_ms = 0;
