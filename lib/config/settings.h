@@ -144,9 +144,10 @@ struct Override {
 
   Selector selector;
   std::optional<Duration> abandoned_after;  // Mandatory: validate() rejects an override without it.
-  // The next two members have no configuration key. add_rules() sets them.
-  std::size_t source = 0;   // The overrides of one configuration are adjacent, and have the same number.
-  Duration must_exceed{0};  // A shorter `abandoned_after` can only lengthen another source's override.
+  // `source` and `must_exceed` have no configuration key. add_rules() sets them.
+  std::size_t source = 0;    // The overrides of one configuration are adjacent, and have the same number.
+  Duration must_exceed{0};   // A shorter `abandoned_after` can only lengthen another source's override.
+  std::string cluster = {};  // A Cluster::name. Empty means every cluster. See config/cluster_rules.h.
 };
 using Overrides = std::vector<Override>;
 
@@ -236,6 +237,7 @@ struct Silence {
   std::string reason;
   // The name of a rule or a cursor state. If set, the silence lowers only those findings, and keeps nothing.
   std::string rule = {};
+  std::string cluster = {};  // A Cluster::name. Empty means every cluster. See config/cluster_rules.h.
 };
 
 // Cardinality limits of the exported Prometheus metrics.
@@ -291,6 +293,7 @@ struct Web {
 
 struct Log {
   log::Level level = log::Level::kInfo;
+  log::Format format = log::Format::kText;
 };
 
 struct Settings {

@@ -73,8 +73,8 @@ detector::Thresholds thresholds_from_settings(const config::Settings& settings) 
     const model::Origin kind = model::parse_origin_name(origin.origin).value_or(model::Origin::kNamed);
     limits.origins.push_back({origin.pattern, kind, origin.group});
   }
-  for (const auto& [selector, until, reason, rule] : settings.silences) {
-    limits.silences.push_back({selector, {reason, parse_end_of_day(until)}, rule});
+  for (const config::Silence& silence : settings.silences) {
+    limits.silences.push_back({silence.selector, {silence.reason, parse_end_of_day(silence.until)}, silence.rule});
   }
   return limits;
 }
