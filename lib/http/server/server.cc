@@ -457,6 +457,10 @@ asio::awaitable<ServerResponse> Server::State::respond(Session* session, ServerR
   bool queued = false;
   try {
     response = handler(request);
+    if (response.await_response) {
+      const auto wait = std::move(response.await_response);
+      response = co_await wait();
+    }
     if (response.make_response) {
       if (queued_requests >= limits.queued_requests) co_return busy_response();
       queued = true;

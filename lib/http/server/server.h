@@ -40,6 +40,8 @@ struct ServerResponse {
   // An optional callback that builds an expensive response on ServerLimits::workers. Its result replaces this response.
   // The client gets HTTP 503 instead if ServerLimits::queued_requests or unsent_bytes would be exceeded.
   std::function<ServerResponse()> make_response;
+  // An optional coroutine that waits on the I/O thread for the response. Its result replaces this response.
+  std::function<boost::asio::awaitable<ServerResponse>()> await_response;
   // An optional callback that streams a body of unknown length. It returns the next piece, or an empty string at the
   // end. It runs on ServerLimits::workers once the previous piece has been sent, and never for HEAD requests. An
   // exception is logged and closes the connection.
