@@ -209,6 +209,7 @@ class Demo {
 }  // namespace
 
 int run(const DemoArguments& arguments) {
+  block_reload_signal();
   if (!std::isfinite(arguments.days_per_second.value_or(1)))
     return fail(Error{Errc::kConfig, "--days-per-second: not a number"});
   if (arguments.duration.empty()) return Demo(arguments, Duration{0}).run();

@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
+#include <memory>
 #include <ranges>
 
 #include "base/log.h"
@@ -48,12 +49,14 @@ Result<config::Settings> load_daemon_settings(const ConfigArguments& arguments) 
 }  // namespace
 
 int run(const ServeArguments& arguments) {
+  block_reload_signal();
   auto common = with_default_config(arguments.common);
   if (!arguments.web_config_file.empty()) common.sets.push_back("web.config_file=" + arguments.web_config_file);
   // An error of a reload can name this file; see make_credential_paths_absolute().
   std::string& client_conf = common.credentials.client_conf;
   if (std::error_code ignored; std::filesystem::exists(client_conf, ignored))
     client_conf = std::filesystem::absolute(client_conf);
+  const auto config_file = common.config.empty() ? nullptr : std::make_shared<ConfigFileWatch>(common.config);
   auto settings = load_daemon_settings(common);
   if (!settings) return fail(settings.error());
 #ifdef __GLIBC__
@@ -73,6 +76,7 @@ int run(const ServeArguments& arguments) {
   const SystemClock clock;
   ServiceOptions options;
   options.reload = [common] { return load_daemon_settings(common); };
+  options.config_file = config_file;
   options.enable_http_reload = arguments.enable_reload;
   options.invocation = invocation_for_ui(arguments);
   const bool keeps_state = !settings->state.path.empty();

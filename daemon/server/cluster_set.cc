@@ -53,21 +53,30 @@ void ClusterSet::start() {
   for (auto& [url, cluster] : clusters_) tasks_.spawn("poll", context_.supervise(poll_loop(url, &cluster)));
 }
 
-Result<void> ClusterSet::reload(config::Settings settings) {
-  if (auto reloadable = config::check_reloadable(settings_, settings); !reloadable) return reloadable;
-  std::map<std::string, std::shared_ptr<monitor::ClusterMonitor::Configuration>> by_url;
-  for (const config::Cluster& configured : settings.clusters) {
+Result<ClusterSet::Reload> ClusterSet::prepare_reload(config::Settings settings) const {
+  if (auto reloadable = config::check_reloadable(settings_, settings); !reloadable) return reloadable.error();
+  Reload prepared;
+  for (std::size_t position = 0; position < settings.clusters.size(); ++position) {
+    const config::Cluster& configured = settings.clusters[position];
     auto configuration = monitor::ClusterMonitor::Configuration::load(context_.io, settings, configured);
     if (!configuration) return configuration.error();
-    if (auto readable = configuration->check_credentials(); !readable) return readable;
-    by_url[configured.url] = std::make_shared<monitor::ClusterMonitor::Configuration>(std::move(*configuration));
+    if (auto readable = configuration->check_credentials(); !readable) return readable.error();
+    prepared.by_url[configured.url] = {
+        .configuration = std::make_shared<monitor::ClusterMonitor::Configuration>(std::move(*configuration)),
+        .rules = StatePublisher::compile_rules(settings, position)};
   }
+  prepared.settings = std::move(settings);
+  return prepared;
+}
+
+ClusterSet::Reload ClusterSet::reload(Reload prepared) {
   for (auto& [url, cluster] : clusters_) {
-    cluster.reloaded = by_url.at(url);
-    cluster.state->set_rules(settings);
+    Reload::ForCluster& next = prepared.by_url.at(url);
+    cluster.reloaded.swap(next.configuration);
+    cluster.state->swap_rules(next.rules);
   }
-  settings_ = std::move(settings);
-  return {};
+  std::swap(settings_, prepared.settings);
+  return prepared;
 }
 
 void ClusterSet::stop() {

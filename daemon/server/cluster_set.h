@@ -18,6 +18,16 @@ namespace tidemark::daemon {
 // Runs one poll loop for each configured cluster. Use on the I/O thread only.
 class ClusterSet {
  public:
+  // New settings, and what each cluster needs to apply them.
+  struct Reload {
+    struct ForCluster {
+      std::shared_ptr<monitor::ClusterMonitor::Configuration> configuration;
+      StatePublisher::Rules rules;
+    };
+    config::Settings settings;
+    std::map<std::string, ForCluster> by_url;
+  };
+
   // Creates a monitor for each configured cluster, or returns the error from ClusterMonitor::create(). `context` must
   // outlive the set.
   static Result<std::unique_ptr<ClusterSet>> create(ServiceContext& context, config::Settings settings);
@@ -25,9 +35,12 @@ class ClusterSet {
   // Starts the poll loops.
   void start();
 
-  // Makes each cluster use `settings` from its next poll on. Returns kConfig, and changes nothing, if a changed key
-  // needs a restart or a file with credentials or certificates is unusable.
-  Result<void> reload(config::Settings settings);
+  // Reads the files that `settings` name, and compiles the patterns. Returns kConfig if a changed key needs a restart
+  // or a file with credentials or certificates is unusable. Blocking. Any thread may call it, but not during reload().
+  Result<Reload> prepare_reload(config::Settings settings) const;
+  // Makes each cluster use the prepared settings from its next poll on. Returns the values that they replace, which any
+  // thread may free.
+  Reload reload(Reload prepared);
 
   // Cancels running polls. Each loop writes its state file before it ends.
   void stop();
@@ -38,6 +51,7 @@ class ClusterSet {
   // True if a poll loop needs several seconds to end, because it has a large history to save.
   bool has_large_history() const;
 
+  // Any thread may read the settings, but not during reload().
   const config::Settings& settings() const { return settings_; }
 
  private:

@@ -38,7 +38,7 @@ Service::Service(asio::io_context& io, const Clock& clock, config::Settings sett
     : io_(io),
       initial_settings_(std::move(settings)),
       context_(io.get_executor(), clock, std::move(options)),
-      signals_(io, SIGTERM, SIGINT, SIGHUP),
+      signals_(io, SIGTERM, SIGINT),
       timers_(io.get_executor()) {
   context_.supervise = [this](asio::awaitable<void> task) { return supervise(std::move(task)); };
 }
@@ -58,6 +58,7 @@ Result<void> Service::start() {
   context_.metrics.record_config_load(true);
   clusters_ = std::move(*clusters);
   clusters_->start();
+  async::spawn(context_.io, "reload", supervise(reloader_.emplace(context_, *clusters_).run()));
   async::spawn(context_.io, "signals", supervise(handle_signals()));
   if (web_config_) async::spawn(context_.io, "web configuration", supervise(watch_web_config()));
   return {};
@@ -86,7 +87,7 @@ Result<void> Service::listen() {
   // Both listen addresses have already been validated.
   const auto [host, port] = config::parse_listen_address(initial_settings_.listen).value();
   web::RouteContext routes{context_.cache, context_.states, context_.metrics, {}};
-  if (context_.options.enable_http_reload) routes.reload = [this] { return reload(); };
+  if (context_.options.enable_http_reload) routes.reload = [this] { return reloader_->request(); };
   routes.local_only = !web_config_ && (host.starts_with("127.") || host == "::1");
   http::ServerLimits limits;
   limits.workers = api_worker_.get_executor();
@@ -112,28 +113,6 @@ Result<void> Service::listen() {
   return {};
 }
 
-Result<void> Service::reload() {
-  if (!context_.options.reload) return Error{Errc::kConfig, "this command has no configuration to reload"};
-  Result<config::Settings> loaded = context_.options.reload();
-  Result<void> applied;
-  if (loaded) {
-    context_.cache.credential_paths().add(*loaded);
-    applied = clusters_->reload(std::move(*loaded));
-  } else {
-    applied = loaded.error();
-  }
-  // Loading a configuration sets the log level, even if the reload is then refused.
-  log::set_level(clusters_->settings().log.level);
-  context_.metrics.record_config_load(applied.has_value());
-  if (applied) {
-    log::info("reload", "Configuration reloaded; it applies from the next poll.");
-  } else {
-    log::error("reload",
-               fmt::format("Reload failed; keeping the previous configuration. error=\"{}\"", applied.error().text()));
-  }
-  return applied;
-}
-
 // Runs `task`, and stops the daemon if it throws, because the history may be half updated. After a restart, the daemon
 // reads a consistent history from the state file.
 asio::awaitable<void> Service::supervise(asio::awaitable<void> task) {
@@ -148,17 +127,11 @@ asio::awaitable<void> Service::supervise(asio::awaitable<void> task) {
 }
 
 asio::awaitable<void> Service::handle_signals() {
-  while (!stopping_) {
-    const auto received = co_await signals_.async_wait(asio::as_tuple(asio::use_awaitable));
-    const auto& [error, number] = received;
-    if (error) co_return;
-    if (number == SIGHUP) {
-      (void)reload();  // reload() logs its result.
-    } else {
-      log::info("serve", fmt::format("Shutting down. signal={}", number));
-      stop();
-    }
-  }
+  const auto received = co_await signals_.async_wait(asio::as_tuple(asio::use_awaitable));
+  const auto& [error, number] = received;
+  if (error) co_return;
+  log::info("serve", fmt::format("Shutting down. signal={}", number));
+  stop();
 }
 
 asio::awaitable<void> Service::watch_web_config() {
@@ -175,6 +148,7 @@ void Service::stop() {
   server_->stop();
   probe_server_.reset();
   signals_.cancel();
+  reloader_->stop();
   clusters_->stop();
   async::spawn(context_.io, "shutdown", drain());
 }

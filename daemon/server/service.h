@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "daemon/server/cluster_set.h"
+#include "daemon/server/config_reloader.h"
 #include "daemon/server/service_context.h"
 #include "daemon/server/web_config_watcher.h"
 #include "http/server/server.h"
@@ -14,11 +15,11 @@
 
 namespace tidemark::daemon {
 
-// The running daemon: starts the poll loops and the HTTP server, and handles signals. SIGHUP reloads the
-// configuration. SIGTERM and SIGINT stop the service within 5 seconds. Use on the I/O thread only.
+// The running daemon: starts the poll loops and the HTTP server, reloads the configuration, and handles signals.
+// SIGTERM and SIGINT stop the service within 5 seconds. Use on the I/O thread only.
 class Service {
  public:
-  // `io` and `clock` must outlive the service.
+  // `io` and `clock` must outlive the service. Call block_reload_signal() first.
   Service(boost::asio::io_context& io, const Clock& clock, config::Settings settings, ServiceOptions options);
   ~Service();
 
@@ -35,8 +36,6 @@ class Service {
  private:
   Result<void> open_state_folder();
   Result<void> listen();
-  // Reads the configuration again and passes it to the clusters. Logs the result and exports it as a metric.
-  Result<void> reload();
   boost::asio::awaitable<void> supervise(boost::asio::awaitable<void> task);
   boost::asio::awaitable<void> handle_signals();
   boost::asio::awaitable<void> watch_web_config();
@@ -46,7 +45,8 @@ class Service {
   boost::asio::io_context& io_;
   config::Settings initial_settings_;
   ServiceContext context_;
-  std::unique_ptr<ClusterSet> clusters_;  // Null until start().
+  std::unique_ptr<ClusterSet> clusters_;    // Null until start().
+  std::optional<ConfigReloader> reloader_;  // Empty until start().
   // The thread that builds large HTTP API responses, so that API clients cannot delay polling or rule evaluation.
   boost::asio::thread_pool api_worker_{1};
   std::optional<WebConfigWatcher> web_config_;

@@ -5,6 +5,7 @@
 #include <boost/asio/thread_pool.hpp>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -13,6 +14,7 @@
 #include "advice/command.h"
 #include "base/time.h"
 #include "config/settings.h"
+#include "daemon/server/config_file_watch.h"
 #include "exporter/self_metrics.h"
 #include "history/state_file/state_folder.h"
 #include "web/page_cache.h"
@@ -20,10 +22,12 @@
 
 namespace tidemark::daemon {
 
-// Options for running the daemon. All callbacks are optional and run on the I/O thread.
+// Options for running the daemon. All callbacks are optional, and all but `reload` run on the I/O thread.
 struct ServiceOptions {
-  // Reads the configuration again. If unset, a reload fails.
+  // Reads the configuration again, on the reload thread. If unset, a reload fails.
   std::function<Result<config::Settings>()> reload;
+  // The file whose changes cause a reload, or null. Only the reload thread uses it.
+  std::shared_ptr<ConfigFileWatch> config_file;
   // Enables POST /-/reload.
   bool enable_http_reload = false;
   // Called after a poll result has been published.

@@ -16,15 +16,21 @@ StatePublisher::StatePublisher(ServiceContext& context, const config::Settings& 
     : context_(&context), position_(position) {
   profile_.cluster.url = settings.clusters.at(position).url;
   profile_.clusters = settings.clusters.size();
-  set_rules(settings);
+  Rules rules = compile_rules(settings, position);
+  swap_rules(rules);
 }
 
-void StatePublisher::set_rules(const config::Settings& settings) {
-  config::Cluster cluster = settings.clusters.at(position_);
+StatePublisher::Rules StatePublisher::compile_rules(const config::Settings& settings, std::size_t position) {
+  config::Cluster cluster = settings.clusters.at(position);
   cluster.shard = std::to_string(monitor::resolve_shard(cluster, monitor::host_name()).value().index);
-  profile_.rules = config::list_rules(settings, cluster);
+  return {.list = config::list_rules(settings, cluster),
+          .owners = std::make_shared<const detector::OwnerMatcher>(settings.owners)};
+}
+
+void StatePublisher::swap_rules(Rules& rules) {
+  profile_.rules.swap(rules.list);
   served().profile = std::make_shared<const history::DaemonProfile>(profile_);
-  served().owners = std::make_shared<const detector::OwnerMatcher>(settings.owners);
+  served().owners.swap(rules.owners);
 }
 
 void StatePublisher::restore(const history::DaemonProfile& earlier) {

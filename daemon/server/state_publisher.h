@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <memory>
 
+#include "config/rule_list.h"
 #include "config/settings.h"
 #include "daemon/server/checkpointer.h"
 #include "daemon/server/service_context.h"
@@ -16,11 +17,19 @@ namespace tidemark::daemon {
 // Use on the I/O thread only.
 class StatePublisher {
  public:
+  struct Rules {
+    config::RuleList list;
+    std::shared_ptr<const detector::OwnerMatcher> owners;
+  };
+
+  // Returns the rules of the cluster at `position` in the validated `settings`. Thread-safe.
+  static Rules compile_rules(const config::Settings& settings, std::size_t position);
+
   // `position` is the cluster's in `settings` and in `context.states`. `context` must outlive this object.
   StatePublisher(ServiceContext& context, const config::Settings& settings, std::size_t position);
 
-  // Serves the rules of the validated `settings` from now on.
-  void set_rules(const config::Settings& settings);
+  // Serves `rules` from now on, and leaves the previous rules in the argument.
+  void swap_rules(Rules& rules);
   // Takes over what an earlier run of the daemon knew about the cluster and its disks.
   void restore(const history::DaemonProfile& earlier);
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -219,6 +220,14 @@ bool may_be_cross_site(const http::ServerRequest& request) {
   return is_public_host_name(request.host) || !request.origin.ends_with("://" + request.host);
 }
 
+boost::asio::awaitable<http::ServerResponse> reload_response(RouteContext context, Audience audience) {
+  const Result<void> reloaded = co_await context.reload();
+  if (reloaded) co_return text_response(200, "Configuration reloaded. It applies from the next poll.");
+  const std::string message = "Reload failed: " + reloaded.error().text();
+  const bool is_trusted = audience == Audience::kTrusted;
+  co_return text_response(500, is_trusted ? message : context.cache.credential_paths().hide_in(message));
+}
+
 }  // namespace
 
 http::ServerResponse respond(const RouteContext& context, const http::ServerRequest& request) {
@@ -227,11 +236,9 @@ http::ServerResponse respond(const RouteContext& context, const http::ServerRequ
     if (!context.reload)
       return text_response(403, "Reloading over HTTP is disabled. Send SIGHUP, or start with --enable-reload.");
     if (may_be_cross_site(request)) return text_response(403, "Cross-site reloads are not allowed.");
-    const Result<void> reloaded = context.reload();
-    if (reloaded) return text_response(200, "Configuration reloaded. It applies from the next poll.");
-    const std::string message = "Reload failed: " + reloaded.error().text();
-    const bool is_trusted = web::audience_of(request) == web::Audience::kTrusted;
-    return text_response(500, is_trusted ? message : context.cache.credential_paths().hide_in(message));
+    http::ServerResponse pending;
+    pending.await_response = std::bind_front(reload_response, context, web::audience_of(request));
+    return pending;
   }
   if (request.method != "GET" && request.method != "HEAD") return method_not_allowed("GET, HEAD");
   if (request.path == "/-/ready" && !context.cache.pages())

@@ -15,7 +15,8 @@ struct RouteContext {
   const PageCache& cache;
   const std::vector<web::ServedState>& states;
   const exporter::SelfMetrics& metrics;
-  std::function<Result<void>()> reload;  // Reloads the configuration. If unset, /-/reload responds with 403.
+  // Reloads the configuration. If unset, /-/reload responds with 403.
+  std::function<boost::asio::awaitable<Result<void>>()> reload;
   // True if the server listens on a loopback address and web.config_file is not set. A request whose Host header is a
   // domain such as "example.com" then gets 403, to prevent DNS rebinding attacks.
   bool local_only = false;

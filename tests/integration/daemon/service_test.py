@@ -51,14 +51,13 @@ def test_hung_poll_keeps_the_metrics_and_marks_only_its_cluster_as_stale(broker)
 
 def test_http_reload_is_disabled_by_default(broker):
     with Daemon(broker.url, arguments=()) as daemon:
-        daemon.config.write_text("invalid: [")
         for method in ("POST", "PUT"):
             status, _, body = daemon.request("/-/reload", method)
             assert status == 403
             assert b"--enable-reload" in body
-        assert daemon.total("tidemark_config_reload_success") == 1
+        assert daemon.log_lines("Configuration reloaded") == []
         daemon.process.send_signal(signal.SIGHUP)
-        wait_until(lambda: daemon.total("tidemark_config_reload_success") == 0, "SIGHUP reads the configuration")
+        wait_until(lambda: daemon.log_lines("Configuration reloaded"), "SIGHUP reads the configuration")
 
 
 def test_compressed_metrics_are_one_gzip_member(broker, serve):
