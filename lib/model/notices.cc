@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "model/name_glob.h"
 #include "model/names.h"
 #include "model/namespace_view.h"
+#include "model/snapshot.h"
 
 namespace tidemark::model {
 namespace {
@@ -38,6 +40,20 @@ std::string notice_key_group(std::string_view group) {
     rest.remove_prefix(star + 1);
   }
   return part + keep_glob_for(rest);
+}
+
+// Returns the policies that hold the topic's notices, and the topic's name within that namespace.
+std::pair<const NamespaceView*, KeepPlace> find_notice_place(const Snapshot& snapshot, std::string_view topic) {
+  for (const KeepPlace& place : keep_places(topic)) {
+    const auto ns = snapshot.namespaces.find(std::string(place.ns));
+    if (ns != snapshot.namespaces.end() && ns->second.policies_known) return {&ns->second, place};
+  }
+  return {nullptr, {}};
+}
+
+bool has_notice_key(const NamespaceView& ns) {
+  const auto first = ns.properties.lower_bound(std::string(kNoticeKeyPrefix));
+  return first != ns.properties.end() && is_notice_key(first->first);
 }
 
 }  // namespace
@@ -64,35 +80,38 @@ std::string format_notices(const Notices& notices) {
 
 bool is_notice_key(std::string_view key) { return key.starts_with(kNoticeKeyPrefix); }
 
-std::string notice_key_prefix(std::string_view cluster) {
-  return fmt::format("{}{}:", kNoticeKeyPrefix, notice_key_part(cluster));
+std::string notice_key_prefix(const Snapshot& snapshot, const NamespaceView& ns) {
+  std::string_view cluster = snapshot.defaults.cluster;
+  // Only a super-user can read the brokers' settings.
+  if (cluster.empty() && ns.replication_clusters.size() == 1) cluster = ns.replication_clusters.front();
+  return cluster.empty() ? "" : fmt::format("{}{}:", kNoticeKeyPrefix, notice_key_part(cluster));
 }
 
-std::string notice_key(std::string_view cluster, const NoticeSubject& subject, NoticeScope scope) {
-  const std::string topic = scope == NoticeScope::kNamespace ? "*" : notice_key_part(without_partition(subject.topic));
+std::optional<NoticeProperty> notice_property(const Snapshot& snapshot, const NoticeSubject& subject,
+                                              NoticeScope scope) {
+  const auto [ns, place] = find_notice_place(snapshot, subject.topic);
+  const std::string prefix = ns != nullptr ? notice_key_prefix(snapshot, *ns) : "";
+  if (prefix.empty()) return std::nullopt;
+  const std::string topic = scope == NoticeScope::kNamespace ? "*" : notice_key_part(without_partition(place.topic));
   const std::string group =
       scope == NoticeScope::kSubscription ? escape_as_glob(subject.name) : std::string(subject.group);
-  return fmt::format("{}{}:{}", notice_key_prefix(cluster), topic, notice_key_group(group));
+  return NoticeProperty{std::string(place.ns), fmt::format("{}{}:{}", prefix, topic, notice_key_group(group))};
 }
 
-std::string_view notice_cluster(const BrokerDefaults& defaults, const NamespaceView& ns) {
-  if (defaults.cluster.empty() && ns.replication_clusters.size() == 1) return ns.replication_clusters.front();
-  return defaults.cluster;
-}
-
-std::vector<FoundNotice> find_notices(const BrokerDefaults& defaults, const NamespaceView& ns,
-                                      const NoticeSubject& subject, OptionalTime leftover_since_ms, TimeMs now) {
-  const auto first = ns.properties.lower_bound(std::string(kNoticeKeyPrefix));
-  if (first == ns.properties.end() || !is_notice_key(first->first)) return {};
+std::vector<FoundNotice> find_notices(const Snapshot& snapshot, const NoticeSubject& subject,
+                                      OptionalTime leftover_since_ms, TimeMs now) {
+  const NamespaceView* ns = leftover_since_ms ? find_notice_place(snapshot, subject.topic).first : nullptr;
+  if (ns == nullptr || !has_notice_key(*ns)) return {};
   std::vector<FoundNotice> found;
   std::string previous_key;
   for (const NoticeScope scope : {NoticeScope::kSubscription, NoticeScope::kTopic, NoticeScope::kNamespace}) {
     if (scope == NoticeScope::kNamespace && subject.is_protected) continue;
-    const std::string key = notice_key(notice_cluster(defaults, ns), subject, scope);
-    const auto property = ns.properties.find(key);
-    if (std::exchange(previous_key, key) == key || property == ns.properties.end()) continue;
-    for (const Notice& notice : parse_notices(property->second)) {
-      if (notice.covers(leftover_since_ms, now)) found.push_back({key, scope, notice});
+    const std::optional<NoticeProperty> property = notice_property(snapshot, subject, scope);
+    if (!property || std::exchange(previous_key, property->key) == property->key) continue;
+    const auto stored = ns->properties.find(property->key);
+    if (stored == ns->properties.end()) continue;
+    for (const Notice& notice : parse_notices(stored->second)) {
+      if (notice.covers(leftover_since_ms, now)) found.push_back({*property, scope, notice});
     }
   }
   std::ranges::stable_sort(found, {}, [](const FoundNotice& one) { return one.notice.due_ms; });

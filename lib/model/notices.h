@@ -7,6 +7,7 @@
 // never approves a removal. Times are on the brokers' clock. The functions do no I/O and are thread-safe.
 
 #include <chrono>
+#include <compare>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -17,8 +18,8 @@
 
 namespace tidemark::model {
 
-struct BrokerDefaults;
 struct NamespaceView;
+struct Snapshot;
 
 // A notice that no cleanup has acted on for this long covers nothing, because its owner has stopped expecting it.
 inline constexpr Duration kNoticeLapsesAfter = std::chrono::days{14};
@@ -52,30 +53,38 @@ enum class NoticeScope : std::uint8_t {
 
 // A subscription, as a key names it.
 struct NoticeSubject {
-  std::string_view topic;  // the name of its topic or partition within the namespace
+  std::string_view topic;  // the full name of its topic or partition
   std::string_view name;
   std::string_view group;
   bool is_protected = false;  // it has a Protection that mutes its finding
 };
 
-bool is_notice_key(std::string_view key);
-// Returns the start of all keys for a cluster. Several clusters can share the properties of a namespace.
-std::string notice_key_prefix(std::string_view cluster);
-// Replaces special characters with `?`, and shortens long names. Subscriptions that then have one key share a notice.
-std::string notice_key(std::string_view cluster, const NoticeSubject& subject, NoticeScope scope);
+struct NoticeProperty {
+  auto operator<=>(const NoticeProperty&) const = default;
 
-// Returns the cluster's name in the keys. Only a super-user can read the brokers' settings, so the name otherwise comes
-// from a namespace that has one cluster. Empty if unknown.
-std::string_view notice_cluster(const BrokerDefaults& defaults, const NamespaceView& ns);
+  std::string ns;
+  std::string key;
+};
+
+bool is_notice_key(std::string_view key);
+
+// Returns the start of the namespace's keys for this cluster, because several clusters can share the properties.
+// Returns an empty string if the cluster's name is unknown.
+std::string notice_key_prefix(const Snapshot& snapshot, const NamespaceView& ns);
+
+// Returns where a notice belongs, or nullopt if the policies or the cluster's name are unknown. The key has `?` for
+// special characters, and shortens long names. Subscriptions that then have one key share a notice.
+std::optional<NoticeProperty> notice_property(const Snapshot& snapshot, const NoticeSubject& subject,
+                                              NoticeScope scope);
 
 struct FoundNotice {
-  std::string key;
+  NoticeProperty property;
   NoticeScope scope = NoticeScope::kNamespace;  // the narrowest one that has this key
   Notice notice;
 };
 
-// Returns the notices of a namespace that cover a subscription at `now`, the one that is due first at the front.
-std::vector<FoundNotice> find_notices(const BrokerDefaults& defaults, const NamespaceView& ns,
-                                      const NoticeSubject& subject, OptionalTime leftover_since_ms, TimeMs now);
+// Returns the notices that cover a subscription at `now`, the one that is due first at the front.
+std::vector<FoundNotice> find_notices(const Snapshot& snapshot, const NoticeSubject& subject,
+                                      OptionalTime leftover_since_ms, TimeMs now);
 
 }  // namespace tidemark::model

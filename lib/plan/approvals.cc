@@ -27,6 +27,12 @@ Approvals Approvals::with_keeps(const Removals& members) const {
   return changed;
 }
 
+Approvals Approvals::with_waiting(const Removals& members) const {
+  Approvals changed = *this;
+  changed.waiting_ = {members.begin(), members.end()};
+  return changed;
+}
+
 Approvals Approvals::with_confirmation(std::map<const PlannedRemoval*, Confirmed> confirmed) const {
   Approvals changed = *this;
   changed.confirmed_ = std::move(confirmed);

@@ -32,6 +32,8 @@ class Approvals {
   // These return a changed copy.
   [[nodiscard]] Approvals with(const Removals& members, Answer answer) const;
   [[nodiscard]] Approvals with_keeps(const Removals& members) const;
+  // Makes exactly these members wait for a notice, whatever their answer is.
+  [[nodiscard]] Approvals with_waiting(const Removals& members) const;
   [[nodiscard]] Approvals with_confirmation(std::map<const PlannedRemoval*, Confirmed> confirmed) const;
 
   // Returns the answer for a group that is answered as a whole. Keeps do not change it.
@@ -39,9 +41,11 @@ class Approvals {
   // A keep in the file or of this run outranks every answer.
   bool is_kept(const PlannedRemoval& member) const { return member.kept || kept_.contains(&member); }
   // True if this run removes the member, provided that it passes the checks.
-  bool is_approved(const PlannedRemoval& member) const {
-    return !is_kept(member) && given(member) == Answer::kApproved;
-  }
+  bool is_approved(const PlannedRemoval& member) const { return is_wanted(member) && !waiting_.contains(&member); }
+  // True if only a notice keeps this run from removing the member.
+  bool is_waiting(const PlannedRemoval& member) const { return is_wanted(member) && waiting_.contains(&member); }
+  // True if the user has approved the removal, now or after a notice.
+  bool is_wanted(const PlannedRemoval& member) const { return !is_kept(member) && given(member) == Answer::kApproved; }
   bool is_declined(const PlannedRemoval& member) const { return is_kept(member) || given(member) == Answer::kDeclined; }
   Removals approved_among(Removals members) const;
 
@@ -55,6 +59,7 @@ class Approvals {
 
   std::map<const PlannedRemoval*, Answer> answers_;
   std::set<const PlannedRemoval*> kept_;
+  std::set<const PlannedRemoval*> waiting_;
   std::map<const PlannedRemoval*, Confirmed> confirmed_;
 };
 

@@ -17,6 +17,7 @@
 #include "model/snapshot.h"
 #include "plan/expiration_advice.h"
 #include "plan/plan_groups.h"
+#include "plan/plan_notices.h"
 #include "plan/planner.h"
 #include "plan/risks.h"
 #include "pulsar/retention/pins.h"
@@ -111,6 +112,7 @@ class PlanBuilder {
     if (options_.min_bytes > 0) listed_ = without_small_groups(std::move(listed_), evaluation_, options_.min_bytes);
     plan_.notes.below_min_bytes = listed_count - listed_.size();
     std::erase_if(listed_, std::bind_front(&PlanBuilder::skip_without_lookup, this));
+    limit_notice_scopes(evaluation_, options_.selection, listed_);
     plan_.groups = group_removals(std::move(listed_), evaluation_);
     suggest_expirations(plan_.groups, snapshot_, evaluation_);
     std::map<std::string_view, TopicRemovals> topics;
@@ -183,6 +185,10 @@ class PlanBuilder {
     removal.abandoned_after = removal.longest_override(options_.overrides);
     removal.inactive_since_ms += snapshot_.clock_offset.count();
     removal.no_consumer_since_ms += snapshot_.clock_offset.count();
+    removal.leftover_since_ms = subscription.leftover_since_ms + snapshot_.clock_offset;
+    removal.notice_due_ms = subscription.notice_due_ms;
+    if (is_after(removal.notice_due_ms, plan_.created_ms))
+      add_warning(removal, {.risk = Risk::kPendingNotice, .until_ms = *removal.notice_due_ms});
     if (!has_acknowledged) add_warning(removal, {Risk::kNeverAcknowledged});
     add_risks(subscription, member, removal);
   }
@@ -277,6 +283,10 @@ model::FreedStorage PlannedRemoval::frees() const {
   return total;
 }
 
+model::NoticeSubject PlannedRemoval::notice_subject() const {
+  return {topic, subscription, group, cautions.contains(Risk::kReplicated) || cautions.contains(Risk::kDeadLetter)};
+}
+
 bool PlannedRemoval::shows_backlog() const {
   return std::ranges::any_of(cursors, [](const PlannedCursor& cursor) {
     // The size follows from the position, so it outranks the broker's counter, which can drift.
@@ -358,6 +368,7 @@ Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evalu
   plan.include = options.include;
   plan.notes.is_standalone = snapshot.is_standalone;
   PlanBuilder(snapshot, evaluation, options, plan).build();
+  plan.finished_notices = find_finished_notices(snapshot, evaluation, options.selection);
   plan.notes.outcome = detector::predict_removal({snapshot.bookies, cluster}, plan.frees());
   plan.reached_bookie_admin_api = plan.notes.outcome.compaction.has_admin_api;
   if (!snapshot.selection_note.empty()) plan.notes.comments.push_back(snapshot.selection_note);

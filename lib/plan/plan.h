@@ -13,6 +13,7 @@
 #include "base/time.h"
 #include "config/settings.h"
 #include "model/freed_storage.h"
+#include "model/notices.h"
 #include "model/results/evaluation.h"
 #include "model/selection.h"
 #include "model/snapshot.h"
@@ -64,6 +65,11 @@ struct PlannedRemoval {
   TimeMs inactive_since_ms = 0;  // the latest possible time of the last activity
   // No consumer has been connected since this time.
   TimeMs no_consumer_since_ms = 0;
+  // These two are as in model::CursorVerdict. A cleanup reads the notices again, and uses only the first.
+  OptionalTime leftover_since_ms;
+  OptionalTime notice_due_ms;
+  // The widest scope in which the plan's selection has left out no other member of the group.
+  model::NoticeScope notice_scope = model::NoticeScope::kNamespace;
   std::vector<PlannedCursor> cursors;  // never empty
   // The inactivity threshold that detect.overrides set for this subscription when the plan was written, if any.
   std::optional<Duration> abandoned_after;
@@ -73,6 +79,7 @@ struct PlannedRemoval {
   MemberNotes notes;
 
   model::FreedStorage frees() const;
+  model::NoticeSubject notice_subject() const;  // points into this object
   // True if the plan shows unread data on any partition.
   bool shows_backlog() const;
   // Returns a lower bound on the age of the oldest unacknowledged message on any partition.
@@ -123,6 +130,14 @@ struct PlanKeep {
   bool is_for_other_cluster = false;  // only an entry of `kept` can be; see apply_kept_list()
 };
 
+// A notice property that covers no subscription any more.
+struct FinishedNotice {
+  bool operator==(const FinishedNotice&) const = default;
+
+  model::NoticeProperty property;
+  std::string value;
+};
+
 // A number of subscriptions, and the bytes that their removal frees.
 struct RemovalTotals {
   std::size_t subscriptions = 0;
@@ -154,6 +169,7 @@ struct Plan {
   std::vector<PlannedRemoval> unselected;  // the members that narrow_plan() has taken out of `groups`
   std::vector<SkippedSubscription> skipped;
   std::vector<PlanKeep> unlisted_keeps;  // the entries of an older plan's `kept` that mark no member
+  std::vector<FinishedNotice> finished_notices;
   PlanNotes notes;
 
   // Returns the members of all groups, in order.

@@ -1,6 +1,7 @@
 #pragma once
 // Writes and reads cleanup plans. docs/reference/plan.md describes the formats. The functions are thread-safe.
 
+#include <array>
 #include <ostream>
 #include <string>
 #include <string_view>
@@ -10,6 +11,9 @@
 #include "plan/plan.h"
 
 namespace tidemark::plan {
+
+// The values of `notice_scope`, indexed by model::NoticeScope.
+inline constexpr std::array<std::string_view, 3> kNoticeScopeNames{"namespace", "topic", "subscription"};
 
 // Returns the plan's summary as unescaped sentences: the outcome of the removal, any delayed messages, and why a
 // bookie cannot be compacted.

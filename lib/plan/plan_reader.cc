@@ -173,6 +173,22 @@ model::Retention read_retention(YamlMapReader fields) {
   return retention;
 }
 
+std::optional<model::NoticeScope> parse_notice_scope(const std::string& text) {
+  const auto* found = std::ranges::find(kNoticeScopeNames, text);
+  if (found == kNoticeScopeNames.end()) return std::nullopt;
+  return static_cast<model::NoticeScope>(found - kNoticeScopeNames.begin());
+}
+
+FinishedNotice read_finished_notice(const YamlValue& node) {
+  YamlMapReader fields(node);
+  FinishedNotice notice{{fields.required("namespace", parse_utf8_text), fields.required("property", parse_utf8_text)},
+                        fields.required("value", parse_utf8_text)};
+  const bool is_valid_namespace = are_names_safe_in_url("persistent://" + notice.property.ns + "/any", "any");
+  if (!is_valid_namespace || !model::is_notice_key(notice.property.key)) reject(node, "the property is not a notice");
+  fields.reject_unread_keys({});
+  return notice;
+}
+
 // Parses one entry of a group's `cursors` list, which describes a subscription on one partition.
 PlannedRemoval read_removal(const YamlValue& node) {
   YamlMapReader fields(node);
@@ -185,6 +201,9 @@ PlannedRemoval read_removal(const YamlValue& node) {
   removal.abandoned_after = fields.optional("abandoned_after", parse_duration);
   removal.inactive_since_ms = fields.required("inactive_since", parse_plan_timestamp);
   removal.no_consumer_since_ms = fields.required("no_consumer_since", parse_plan_timestamp);
+  removal.leftover_since_ms = read_optional_time(fields, "leftover_since");
+  removal.notice_due_ms = read_optional_time(fields, "notice_due");
+  removal.notice_scope = fields.optional("notice_scope", parse_notice_scope).value_or(model::NoticeScope::kNamespace);
   removal.cautions = read_cautions(fields.list("cautions"));
   if (fields.has("retention")) removal.retention_policy = read_retention(YamlMapReader(fields.peek("retention")));
   auto& cursor = removal.cursors.emplace_back(read_cursor(fields));
@@ -336,6 +355,8 @@ Plan read_plan(const YamlValue& document, RemovalsReadAhead& removals) {
     const std::string group = skipped.optional("group", parse_utf8_text).value_or(subscription);
     plan.skipped.push_back({topic, subscription, reason, group});
   }
+  for (const auto& entry : fields.list("finished_notices"))
+    plan.finished_notices.push_back(read_finished_notice(entry));
   // Version 1.0.0 stored estimates of the disks, which the cleanup now measures. A group had `main_cause`.
   fields.reject_unread_keys({"bookies", "fullest_disk", "disk_target"});
   return plan;

@@ -56,6 +56,12 @@ std::string cursor_as_yaml(const PlannedRemoval& removal, const PlannedCursor& c
   if (removal.abandoned_after)
     fields.push_back("abandoned_after: " + yaml_string(config::print_value(*removal.abandoned_after)));
   if (removal.may_be_in_use) fields.emplace_back("may_be_in_use: true");
+  if (removal.leftover_since_ms)
+    fields.push_back("leftover_since: " + yaml_string(format_iso8601(*removal.leftover_since_ms)));
+  if (removal.notice_due_ms) fields.push_back("notice_due: " + yaml_string(format_iso8601(*removal.notice_due_ms)));
+  if (removal.notice_scope != model::NoticeScope::kNamespace)
+    fields.push_back(
+        fmt::format("notice_scope: {}", kNoticeScopeNames.at(static_cast<std::size_t>(removal.notice_scope))));
   std::vector<std::string_view> cautions;
   for (const Risk caution : removal.cautions) cautions.push_back(name_of(caution));
   if (!cautions.empty()) fields.push_back(fmt::format("cautions: [{}]", fmt::join(cautions, ", ")));
@@ -173,6 +179,7 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
   json.member("approved", false);  // only a new plan is written as JSON
   json.member("state", model::name_of(cursor.notes.state));
   json.member("no_consumer_since_ms", removal.no_consumer_since_ms);
+  json.member("notice_due_ms", removal.notice_due_ms);
   json.member("owner", formats::or_null(removal.owner));
   model::write_last_consumer(json, removal.notes.last_consumer);
   json.member("group", removal.group);
@@ -245,6 +252,11 @@ remove:{}
     out << fmt::format("  - topic: {}\n    subscription: {}\n    reason: {}\n", yaml_string(entry.topic),
                        yaml_string(entry.subscription), yaml_string(entry.reason));
     if (entry.group != entry.subscription) out << yaml_line("    group", entry.group);
+  }
+  if (!plan.finished_notices.empty()) out << "finished_notices:\n";
+  for (const auto& [property, value] : plan.finished_notices) {
+    out << fmt::format("  - {{namespace: {}, property: {}, value: {}}}\n", yaml_string(property.ns),
+                       yaml_string(property.key), yaml_string(value));
   }
   out << "\n";
   for (const auto& line : plan.notes.comments) out << "# " + formats::escape_unprintable(line) + "\n";

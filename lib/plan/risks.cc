@@ -13,9 +13,9 @@ namespace tidemark::plan {
 namespace {
 
 // Indexed by the enum value.
-constexpr std::array<std::string_view, 8> kCautionNames{"last_subscription",   "topic_deletion",   "tiered_storage",
-                                                        "geo_replicated",      "replicated",       "dead_letter",
-                                                        "unloaded_since_plan", "shorter_retention"};
+constexpr std::array<std::string_view, 9> kCautionNames{"last_subscription",   "topic_deletion",    "tiered_storage",
+                                                        "geo_replicated",      "replicated",        "dead_letter",
+                                                        "unloaded_since_plan", "shorter_retention", "pending_notice"};
 
 std::string waived_protection_sentence(model::Protection protection) {
   return fmt::format("Included on request, although {}.", descriptor_of(protection).reason);
@@ -70,6 +70,9 @@ std::string Warning::sentence() const {
     case Risk::kShorterRetention:
       return "The topic's retention is now shorter or smaller than the plan showed, so the removal can delete more "
              "messages.";
+    case Risk::kPendingNotice:
+      return fmt::format("A notice gives the owner until {} to answer. A cleanup without --notice does not wait.",
+                         format_iso8601(until_ms));
     case Risk::kDelayedMessages:
       return "The backlog has delayed messages that are not yet due.";
     case Risk::kUninspected:

@@ -35,6 +35,7 @@ enum class Risk : std::uint8_t {
   kDeadLetter,  // the same
   kUnloadedSincePlan,
   kShorterRetention,
+  kPendingNotice,
   // The other risks have their own guard, or are only shown.
   kMaybeReplicated,  // a waived protection that implies kGeoReplicated
   kDelayedMessages,
@@ -76,7 +77,7 @@ struct TopicDeletionPrediction {
 struct Warning {
   Risk risk;
   std::string subject = {};  // the subscription of kMayBeInUse, the obstacle of kUninspected, or the silence's reason
-  TimeMs until_ms = 0;       // when the silence of kExpiredSilence has ended
+  TimeMs until_ms = 0;       // when the silence of kExpiredSilence has ended, or when kPendingNotice is due
   TopicDeletionPrediction topic = {};  // of kLastSubscription and kTopicDeletion
 
   // Returns the cautions that the sentence states.

@@ -1,13 +1,11 @@
 #include "detector/cursor/notice.h"
 
-#include <string>
 #include <vector>
 
 #include "base/time.h"
 #include "detector/cursor/cursor_context.h"
 #include "detector/cursor/job_schedule.h"
 #include "model/finding.h"
-#include "model/keeps.h"
 #include "model/notices.h"
 #include "model/protection.h"
 #include "model/snapshot.h"
@@ -32,24 +30,19 @@ OptionalTime leftover_since(const CursorContext& c, const model::CursorVerdict& 
   const OptionalTime remembered_ms = c.history.verdict.leftover_since_ms;
   if (verdict.state == model::State::kUnknown)
     return is_after(c.inactivity.used_ms, remembered_ms) ? std::nullopt : remembered_ms;
-  const OptionalTime earliest_ms = later_of(c.inactivity.since_ms.or_else(c.now), c.history.verdict.kept_ms);
+  const OptionalTime keep_ended_ms = verdict.expired_silence ? verdict.expired_silence->until_ms : std::nullopt;
+  const OptionalTime earliest_ms =
+      latest_of({c.inactivity.since_ms.or_else(c.now), c.history.verdict.kept_ms, keep_ended_ms});
   const OptionalTime since_ms = not_after(later_of(first_leftover_time(c).or_else(c.now), earliest_ms), c.now);
   // A TTL or a quota deletes the old messages that made the subscription a suspect, so an earlier answer still counts.
   return is_at_or_before(earliest_ms, remembered_ms) ? earlier_of(since_ms, remembered_ms) : since_ms;
 }
 
 std::vector<model::FoundNotice> notices_for(const model::Snapshot& snapshot, const model::CursorVerdict& verdict) {
-  if (!verdict.leftover_since_ms) return {};
   const bool is_protected = descriptor_of(verdict.protection).mutes_finding;
-  for (const model::KeepPlace& place : model::keep_places(verdict.topic)) {
-    const auto ns = snapshot.namespaces.find(std::string(place.ns));
-    if (ns == snapshot.namespaces.end()) continue;
-    std::vector<model::FoundNotice> found =
-        find_notices(snapshot.defaults, ns->second, {place.topic, verdict.cursor, verdict.group, is_protected},
-                     verdict.leftover_since_ms + snapshot.clock_offset, snapshot.at_ms + snapshot.clock_offset.count());
-    if (!found.empty()) return found;
-  }
-  return {};
+  return model::find_notices(snapshot, {verdict.topic, verdict.cursor, verdict.group, is_protected},
+                             verdict.leftover_since_ms + snapshot.clock_offset,
+                             snapshot.at_ms + snapshot.clock_offset.count());
 }
 
 }  // namespace tidemark::detector
