@@ -36,6 +36,8 @@ topics::PackedHistory with_withheld_fields(const topics::PackedHistory& recent, 
 
 void merge_history(history::StateSnapshot more, history::StateSnapshot& merged) {
   shift_topics(more.history.topics, more.history.clock.ahead - merged.history.clock.ahead);
+  more.history.removals.shift(more.history.clock.ahead - merged.history.clock.ahead);
+  merged.history.removals.remember(*more.history.removals.subscriptions());
   merged.owners.merge(more.owners);
   std::vector<history::SavedTopic> both;
   both.reserve(merged.history.topics.size() + more.history.topics.size());

@@ -25,7 +25,6 @@
 #include "detector/storage/outside_topics.h"
 #include "detector/topic_evaluator.h"
 #include "detector/topic_totals.h"
-#include "model/names.h"
 #include "model/results/builder.h"
 
 namespace tidemark::detector {
@@ -63,6 +62,7 @@ class AllTopicsEvaluator {
         updater_(history, snapshot, topics),
         evaluator_(snapshot, history.series(), patterns, thresholds, growth_, out),
         healthy_(snapshot, options.previous_snapshot, history, growth_),
+        removals_(snapshot, history, out),
         builder_(out, topics.size()) {}
 
   results::Growth run() && {
@@ -78,6 +78,7 @@ class AllTopicsEvaluator {
       evaluate(record);
     }
     std::move(builder_).finish(context_.snapshot);
+    std::move(removals_).finish();
     return std::move(growth_).finish(context_.snapshot, context_.evaluation, context_.thresholds, context_.store);
   }
 
@@ -102,6 +103,7 @@ class AllTopicsEvaluator {
       updater_.store(record);
       return;
     }
+    removals_.add_topic(view_.name, unpacked.topic);
     const bool has_new_samples = update_time_series();
     evaluator_.update_history(view_, unpacked);
     evaluator_.run_rules(unpacked.topic);
@@ -137,18 +139,10 @@ class AllTopicsEvaluator {
   GrowthSum growth_{context_.snapshot};
   TopicEvaluator evaluator_;
   HealthyTopics healthy_;
+  RemovalFinder removals_;
   results::Builder builder_;
   model::TopicView view_;  // of the current topic
 };
-
-void add_deleted_topics(const model::Snapshot& snapshot, history::History& history, results::Evaluation& evaluation) {
-  history.for_each_missing(snapshot.at_ms, [&](std::string_view topic, history::Topic& topic_history) {
-    const std::string_view ns = model::namespace_of(topic);
-    if (!snapshot.selection.contains(ns)) return;
-    if (snapshot.shard.owns(ns)) mark_all_cursors_removed(topic_history, snapshot.at_ms);
-    add_removed_cursors(topic, topic_history, snapshot.at_ms, evaluation);
-  });
-}
 
 void add_forecast(const model::Snapshot& snapshot, const Thresholds& thresholds, history::History& history,
                   results::Evaluation& evaluation) {
@@ -210,7 +204,6 @@ results::Evaluation evaluate(const model::Snapshot& snapshot, topics::TopicSourc
   evaluation.abandoned_after = thresholds.abandoned_after;
   update_bookie_history(snapshot, history);
   evaluation.growth = AllTopicsEvaluator(snapshot, topics, history, patterns, thresholds, options, evaluation).run();
-  add_deleted_topics(snapshot, history, evaluation);
   evaluation.outage = find_outage(snapshot, evaluation.storage);
   track_first_pass(history.series(), evaluation);
   evaluation.measured_disks = measure_disks(snapshot, history.series(), evaluation);

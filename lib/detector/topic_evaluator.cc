@@ -299,7 +299,7 @@ std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenT
   unpacked.topic.topic_level.learned_groups = std::move(groups_.groups);
   for (const std::size_t i : groups_.new_lookalikes) unpacked.cursors[i]->verdict.is_lookalike = true;
   unpacked.topic.topic_level.last_size = size_;
-  add_removed_cursors(topic_->name, unpacked.topic, snapshot_.at_ms, out_);
+  prepare_for_removals(result_, unpacked);
   // Save the findings before applying silences. A saved finding is repeated while its topic cannot be read, and must
   // regain its severity when the silence ends.
   store_findings(*topic_, findings_, unpacked);

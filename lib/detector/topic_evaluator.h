@@ -12,7 +12,7 @@
 
 namespace tidemark::detector {
 
-// Evaluates the topics of one poll. Adds their projections to `growth`, and measurements and deleted cursors to `out`.
+// Evaluates the topics of one poll. Adds their projections to `growth`, and measurements to `out`.
 // For each topic, call update_history(), run_rules() and commit() in that order. The constructor arguments must outlive
 // the evaluator. Not thread-safe.
 class TopicEvaluator {

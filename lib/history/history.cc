@@ -79,7 +79,7 @@ void History::PollUpdater::mark_deleted_cursors(const model::TopicView& topic) {
   if (topic.cursors.empty() && !cursors_listed_ms(topic)) return;
   for (auto& [name, history] : unpacked_topic_.cursors) {
     if (history.lifetime.seen_ms != snapshot_.at_ms && !history.lifetime.removed_ms)
-      history.lifetime.removed_ms = snapshot_.at_ms;
+      history.lifetime.mark_removed(snapshot_.at_ms);
   }
 }
 
@@ -153,6 +153,7 @@ History::OpenTopic History::PollUpdater::observe(const topics::TopicRecord& reco
     // This partition was migrated to a scalable topic. Clear the cursor's state, so that a deletion of the subscription
     // is reported only once, for the scalable topic.
     history.verdict.state = model::State::kUnknown;
+    history.verdict.leftover_owner.reset();
   }
   mark_deleted_cursors(topic);
   return {unpacked_topic_, cursor_histories_};
@@ -170,6 +171,7 @@ void History::adjust_to_clock(const ClockSample& now) {
 
 void History::shift(Duration by) {
   series_.shift(by);
+  removals_.shift(by);
   Topic open;
   table_.for_each_history([&](std::string_view /*topic*/, topics::PackedHistory& packed) {
     unpack(packed, open, by);
@@ -250,7 +252,8 @@ void History::for_each_packed(const std::function<void(std::string_view topic, c
 
 SavedHistory History::save() {
   erase_unwanted_consumer_data();
-  SavedHistory saved{.clock = clock_, .series = series_, .topics = {}, .consumer_erasures = consumer_erasures_};
+  SavedHistory saved{
+      .clock = clock_, .series = series_, .topics = {}, .consumer_erasures = consumer_erasures_, .removals = removals_};
   saved.topics.reserve(table_.size() + table_.unmonitored().size());
   const std::span<topics::TopicRecord* const> records = table_.sorted();
   auto record = records.begin();
@@ -271,6 +274,7 @@ void History::restore(SavedHistory saved) {
   clock_ = saved.clock;
   series_ = std::move(saved.series);
   series_.set_capacity(options_.max_series);
+  removals_ = std::move(saved.removals);
   consumer_erasures_ = saved.consumer_erasures;
   may_have_unwanted_consumer_data_ = true;
   for (topics::TopicRecord* record : table_.sorted()) record->erase_history();

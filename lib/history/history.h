@@ -17,6 +17,7 @@
 #include "history/cursor/cursor_history.h"
 #include "history/cursor/exported.h"
 #include "history/cursor/legacy_cursors.h"
+#include "history/removal_log.h"
 #include "history/series/time_series_store.h"
 #include "history/state/saved_history.h"
 #include "history/tombstone_evictor.h"
@@ -110,6 +111,8 @@ class History {
   TimeSeriesStore& series() { return series_; }
   const TimeSeriesStore& series() const { return series_; }
 
+  RemovalLog& removals() { return removals_; }
+
   // Evicts topics and time series that have expired or exceed the limits. Call at the end of each poll.
   void evict_expired(TimeMs now);
 
@@ -150,6 +153,7 @@ class History {
   std::int64_t consumer_erasures_ = 0;  // see SavedHistory
   TombstoneEvictor evictor_;
   TimeSeriesStore series_;
+  RemovalLog removals_;
 };
 
 }  // namespace tidemark::history

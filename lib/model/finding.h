@@ -436,6 +436,7 @@ struct RemovedCursor {
   OptionalTime since_ms;
   // Bytes that the cursor kept from being deleted at its last known position.
   std::optional<std::int64_t> pinned_bytes;
+  OptionalTime seen_ms = {};  // the last poll that listed the cursor; long before `removed_ms` if no daemon was running
 };
 
 // Ledgers that have no known reference but cannot be proven to be orphans.

@@ -40,6 +40,7 @@ void write_history(const ServedState& state, const inventory::Filter& places, Au
                    history::StateWriter& writer) {
   const history::SavedHistory& saved = state.snapshot->history;
   if (!places.has_place()) writer.write_series(saved.series);
+  writer.write_removals(saved.removals, [&](std::string_view name) { return places.matches_topic(std::string(name)); });
   history::Topic topic;
   for (const history::SavedTopic& one : saved.topics) {
     if (!places.matches_topic(std::string(one.name()))) continue;

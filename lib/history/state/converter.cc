@@ -178,6 +178,7 @@ class Converter {
     if (verdict.stuck_since_ms) out.set_stuck_since_ms(write_time(*verdict.stuck_since_ms));
     if (verdict.leftover_since_ms) out.set_leftover_since_ms(write_time(*verdict.leftover_since_ms));
     if (verdict.kept_ms) out.set_kept_ms(write_time(*verdict.kept_ms));
+    if (verdict.leftover_owner) out.set_leftover_owner(*verdict.leftover_owner);
     if (verdict.severity != model::Severity::kInfo) out.set_severity(to_saved(verdict.severity));
     if (verdict.drain != model::Drain::kNone) out.set_drain(to_saved(verdict.drain));
     if (verdict.consumer_gone) out.set_consumer_gone(true);
@@ -192,6 +193,7 @@ class Converter {
     if (in.has_stuck_since_ms()) verdict.stuck_since_ms = read_time(in.stuck_since_ms());
     if (in.has_leftover_since_ms()) verdict.leftover_since_ms = read_time(in.leftover_since_ms());
     if (in.has_kept_ms()) verdict.kept_ms = read_time(in.kept_ms());
+    if (in.has_leftover_owner()) verdict.leftover_owner = in.leftover_owner();
     verdict.severity = from_saved(in.severity());
     verdict.drain = from_saved(in.drain());
     verdict.consumer_gone = in.consumer_gone();
@@ -383,6 +385,7 @@ class Converter {
     if (pinned.offloaded.reclaimable != 0) out.set_offloaded_reclaimable_bytes(pinned.offloaded.reclaimable);
     if (pinned.offloaded.topic_reclaimable != 0)
       out.set_offloaded_topic_reclaimable_bytes(pinned.offloaded.topic_reclaimable);
+    if (pinned.dependent_bytes != 0) out.set_dependent_bytes(pinned.dependent_bytes);
   }
   void read(const state::Cursor& in, PinnedStorage& pinned) const {
     read(in.pinned_samples(), pinned.samples);
@@ -391,6 +394,7 @@ class Converter {
     pinned.offloaded.pinned = in.offloaded_pinned_bytes();
     pinned.offloaded.reclaimable = in.offloaded_reclaimable_bytes();
     pinned.offloaded.topic_reclaimable = in.offloaded_topic_reclaimable_bytes();
+    pinned.dependent_bytes = in.dependent_bytes();
   }
 
   static void write(const ReclaimableBytes& reclaimable, state::Reclaimable& out) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "history/clock.h"
+#include "history/removal_log.h"
 #include "history/series/time_series_store.h"
 #include "history/state/packed_history.h"
 #include "model/results/topic_row.h"
@@ -38,6 +39,7 @@ struct SavedHistory {
   // Rises whenever data about a consumer is erased because the configuration does not allow it. Earlier snapshots then
   // must not be kept. It is not written to the file, so it starts at 0.
   std::int64_t consumer_erasures = 0;
+  RemovalLog removals = {};
 
   // Visit every topic.
   std::size_t cursors() const;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "history/state/converter.h"
+#include "history/state/saved_enums.h"
 #include "history/state/state.pb.h"
 
 namespace tidemark::history {
@@ -65,6 +66,30 @@ std::string serialize_profile(const DaemonProfile& profile) {
   return message.SerializeAsString();
 }
 
+std::string serialize_totals(const results::Removals& totals) {
+  state::RemovalTotals message;
+  message.set_since_ms(totals.since_ms);
+  for (const auto& [owner, count] : totals.by_owner) {
+    state::RemovalTotals::Owner& entry = *message.add_owners();
+    if (!owner.empty()) entry.set_name(owner);
+    entry.set_subscriptions(count.subscriptions);
+    entry.set_freed_bytes(count.freed_bytes);
+  }
+  return message.SerializeAsString();
+}
+
+std::string serialize_removed(const model::RemovedCursor& removed) {
+  state::RemovedSubscription message;
+  message.set_topic(removed.topic);
+  message.set_name(removed.cursor);
+  message.set_state(to_saved(removed.state));
+  if (removed.seen_ms) message.set_seen_ms(*removed.seen_ms);
+  message.set_removed_ms(removed.removed_ms);
+  if (removed.since_ms) message.set_inactive_since_ms(*removed.since_ms);
+  if (removed.pinned_bytes) message.set_pinned_bytes(*removed.pinned_bytes);
+  return message.SerializeAsString();
+}
+
 class SourceAdapter final : public protobuf_io::CopyingInputStream {
  public:
   explicit SourceAdapter(const ByteSource& source) : source_(source) {}
@@ -90,12 +115,15 @@ class SnapshotBuilder {
     if (number == state::StateFile::kProfileFieldNumber) return add_profile(bytes);
     if (number == state::StateFile::kSeriesFieldNumber && !wanted_) return add_series(bytes);
     if (number == state::StateFile::kTopicsFieldNumber) return add_topic(bytes);
+    if (number == state::StateFile::kRemovalTotalsFieldNumber) return add_totals(bytes);
+    if (number == state::StateFile::kRemovedSubscriptionsFieldNumber) return add_removed(bytes);
     return true;
   }
 
   std::optional<StateSnapshot> finish() && {
     if (!has_header_) return std::nullopt;
     std::erase_if(snapshot_.history.topics, [](const SavedTopic& topic) { return topic.name().empty(); });
+    snapshot_.history.removals.remember(std::move(removed_));
     return std::move(snapshot_);
   }
 
@@ -124,6 +152,34 @@ class SnapshotBuilder {
     for (const state::Profile::FullDisk& disk : message.full_disks())
       profile.full_disks[disk.bookie()] = from_reported_ms(disk.started_ms());
     profile.clusters = message.clusters();
+    return true;
+  }
+
+  bool add_totals(const std::string& bytes) {
+    state::RemovalTotals message;
+    if (!message.ParseFromString(bytes)) return false;
+    RemovalLog& log = snapshot_.history.removals;
+    log.start(from_reported_ms(message.since_ms()).value_or(0));
+    for (const state::RemovalTotals::Owner& owner : message.owners())
+      log.count(owner.name(), {owner.subscriptions(), owner.freed_bytes()});
+    return true;
+  }
+
+  bool add_removed(const std::string& bytes) {
+    state::RemovedSubscription message;
+    if (!message.ParseFromString(bytes)) return false;
+    if (wanted_ && !wanted_(message.topic())) return true;
+    // Tidemark writes no more than the log holds.
+    removed_bytes_ += sizeof(model::RemovedCursor) + message.topic().size() + message.name().size();
+    if (removed_bytes_ > RemovalLog::kMaxBytes) return true;
+    removed_.push_back(
+        {.topic = message.topic(),
+         .cursor = message.name(),
+         .state = from_saved(message.state()),
+         .removed_ms = from_reported_ms(message.removed_ms()).value_or(0),
+         .since_ms = from_reported_ms(message.inactive_since_ms()),
+         .pinned_bytes = message.has_pinned_bytes() ? std::optional(message.pinned_bytes()) : std::nullopt,
+         .seen_ms = from_reported_ms(message.seen_ms())});
     return true;
   }
 
@@ -198,6 +254,8 @@ class SnapshotBuilder {
   std::string last_name_;
   std::vector<std::size_t> healthy_;  // the indexes of the restored topics whose cursors are all ok
   std::size_t healthy_bytes_ = 0;
+  RemovalLog::Subscriptions removed_;
+  std::size_t removed_bytes_ = 0;
   // Reused for each field.
   state::Series series_message_;
   state::SavedTopic topic_message_;
@@ -231,6 +289,16 @@ bool StateWriter::write_series(const TimeSeriesStore& store) {
   return is_open_;
 }
 
+bool StateWriter::write_removals(const RemovalLog& log, const TopicFilter& wanted) {
+  if (log.totals() != results::Removals{})
+    write_field(state::StateFile::kRemovalTotalsFieldNumber, serialize_totals(log.totals()));
+  for (const model::RemovedCursor& removed : *log.subscriptions()) {
+    if (!wanted || wanted(removed.topic))
+      write_field(state::StateFile::kRemovedSubscriptionsFieldNumber, serialize_removed(removed));
+  }
+  return is_open_;
+}
+
 bool StateWriter::write_topic(std::string_view name, const topics::PackedHistory& history, const TopicOwners& owners) {
   state::SavedTopic message;
   message.set_name(name.data(), name.size());
@@ -249,6 +317,7 @@ bool StateWriter::write_topic(std::string_view name, const topics::PackedHistory
 void write_state_stream(const StateSnapshot& snapshot, const ByteSink& sink) {
   StateWriter writer(snapshot, snapshot.profile, sink);
   writer.write_series(snapshot.history.series);
+  writer.write_removals(snapshot.history.removals);
   for (const SavedTopic& topic : snapshot.history.topics) {
     if (!writer.write_topic(topic.name(), topic.history)) break;
   }

@@ -48,6 +48,8 @@ class StateWriter {
   StateWriter(const StateSnapshot& snapshot, const DaemonProfile& profile, const ByteSink& sink);
 
   bool write_series(const TimeSeriesStore& store);
+  // Writes the totals, and the subscriptions of the `wanted` topics.
+  bool write_removals(const RemovalLog& log, const TopicFilter& wanted = {});
   // Call it in the order of the names.
   bool write_topic(std::string_view name, const topics::PackedHistory& history, const TopicOwners& owners = {});
 

@@ -160,6 +160,37 @@ Result<Subscription> Evaluation::find_subscription(std::string_view topic, std::
   return not_found(topic, object, "found no " + object + "; list them with `pulsar-admin topics subscriptions`");
 }
 
+void add_removed_partition(const model::RemovedCursor& partition, model::RemovedCursor& merged) {
+  if (merged.topic.empty() || is_worse(partition.state, merged.state)) merged.state = partition.state;
+  merged.topic = model::without_partition(partition.topic);
+  merged.cursor = partition.cursor;
+  merged.removed_ms = std::max(merged.removed_ms, partition.removed_ms);
+  merged.since_ms = later_of(merged.since_ms, partition.since_ms);
+  merged.pinned_bytes = plus(merged.pinned_bytes, partition.pinned_bytes);
+  merged.seen_ms = later_of(merged.seen_ms, partition.seen_ms);
+}
+
+std::vector<model::RemovedCursor> Evaluation::find_removed(std::string_view topic, std::string_view name) const {
+  const auto matches = [&](const model::RemovedCursor& one) {
+    return one.cursor == name &&
+           (topic.empty() || model::without_partition(one.topic) == model::without_partition(topic));
+  };
+  std::map<std::string_view, model::RemovedCursor> by_topic;
+  for (const model::RemovedCursor& one : removed) {
+    if (matches(one)) add_removed_partition(one, by_topic[model::without_partition(one.topic)]);
+  }
+  if (removed_subscriptions) {
+    for (const model::RemovedCursor& one : *removed_subscriptions) {
+      if (matches(one) && one.removed_ms >= by_topic[one.topic].removed_ms) by_topic[one.topic] = one;
+    }
+  }
+  std::vector<model::RemovedCursor> found;
+  found.reserve(by_topic.size());
+  for (auto& [parent, one] : by_topic) found.push_back(std::move(one));
+  std::ranges::stable_sort(found, std::greater{}, &model::RemovedCursor::removed_ms);
+  return found;
+}
+
 Error Evaluation::not_found(std::string_view topic, std::string_view object, std::string not_found_message) const {
   const auto is_unread = [&](std::string_view name) { return find_topic(name)->totals.topics.evaluated == 0; };
   const bool has_unread = topic.empty() ? coverage.unknown > 0 : std::ranges::any_of(partitions_of(topic), is_unread);

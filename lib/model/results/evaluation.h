@@ -19,6 +19,7 @@
 #include "model/finding.h"
 #include "model/results/forecast.h"
 #include "model/results/measured_disks.h"
+#include "model/results/removals.h"
 #include "model/results/subscription.h"
 #include "model/results/topic.h"
 #include "model/results/topic_rows.h"
@@ -67,6 +68,10 @@ class Evaluation : public model::Measurements {
   // Returns a subscription merged over all partitions, or only its cursor on one partition if `topic` names a
   // partition. If the subscription is not found, returns the error from not_found().
   Result<Subscription> find_subscription(std::string_view topic, std::string_view name) const;
+  // Returns what is remembered about deleted subscriptions with this name: one entry for each topic, merged over its
+  // partitions, the latest removal first. `topic` may name a partition, or be empty for all topics. Call it for a
+  // subscription that does not exist, because one that was created again is returned too.
+  std::vector<model::RemovedCursor> find_removed(std::string_view topic, std::string_view name) const;
   // Builds the error for a failed search for `object` in `topic` (in all topics if `topic` is empty). If the topics
   // were readable, returns Errc::kConfig with the message `not_found_message`. Otherwise returns Errc::kNetwork with a
   // message that the object may still exist.
@@ -90,7 +95,12 @@ class Evaluation : public model::Measurements {
   std::vector<model::Finding> findings;  // highest severity first
   Storage storage;
   std::optional<Outage> outage;
-  std::vector<model::RemovedCursor> removed;  // cursors deleted within the last day
+  // The cursors that had a finding and were deleted within the last day. To look one up, use find_removed().
+  std::vector<model::RemovedCursor> removed;
+  // The abandoned, unused or suspect subscriptions that were removed in the last weeks; see history::RemovalLog. May be
+  // null.
+  std::shared_ptr<const std::vector<model::RemovedCursor>> removed_subscriptions;
+  Removals removals;
   model::Coverage coverage;
   std::map<std::string, model::Coverage> coverage_by_namespace;
   MeasuredDisks measured_disks;
@@ -117,6 +127,9 @@ class Evaluation : public model::Measurements {
   Totals totals_;
   std::map<std::string, Totals, std::less<>> namespaces_;
 };
+
+// Adds a deleted cursor to `merged`, which describes its subscription on all partitions and starts out empty.
+void add_removed_partition(const model::RemovedCursor& partition, model::RemovedCursor& merged);
 
 // Reads the verdicts of the matching cursors, ordered by topic and cursor. Does not merge partitions. Not thread-safe.
 class CursorReader {

@@ -49,6 +49,8 @@ void add_member(Group& group, const Subscription& member, bool is_listed, TimeMs
   }
   group.silenced += muting_silence(member) ? 1U : 0U;
   group.protected_members += member.protection != model::Protection::kNone ? 1U : 0U;
+  group.announced += member.notice_due_ms ? 1U : 0U;
+  group.notice_due_ms = earlier_of(group.notice_due_ms, member.notice_due_ms);
   group.severity = std::max(group.severity, member.severity);
   group.backlog_entries = plus(group.backlog_entries, member.backlog_entries);
 }

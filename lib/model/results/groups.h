@@ -48,6 +48,8 @@ struct Group {
   std::size_t unlisted_idle = 0;
   std::size_t silenced = 0;
   std::size_t protected_members = 0;
+  std::size_t announced = 0;                    // the members that a removal notice covers
+  OptionalTime notice_due_ms;                   // the earliest Subscription::notice_due_ms among them
   std::set<std::optional<std::string>> owners;  // an empty element stands for the members without a known owner
   model::Severity severity = model::Severity::kInfo;
 

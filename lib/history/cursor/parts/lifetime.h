@@ -17,7 +17,8 @@ struct Lifetime {
   OptionalTime seen_ms;     // last poll that listed the cursor
   OptionalTime removed_ms;  // first poll that found the cursor deleted
 
-  // The next member describes the current poll, and is not saved.
+  // The next two members describe the current poll, and are not saved.
+  bool is_newly_removed = false;          // this poll has set `removed_ms`
   bool restored_from_prometheus = false;  // Prometheus has an earlier finding for the cursor
 
   // True if the subscription was deleted and created again. A new creation time that comes from a metadata store
@@ -33,6 +34,11 @@ struct Lifetime {
     seen_ms = seen.now;
     const auto created_ms = seen.cursor.metadata_created_ms;
     return !created_ms || std::exchange(metadata_created_ms, created_ms) != created_ms;
+  }
+
+  void mark_removed(TimeMs now) {
+    removed_ms = now;
+    is_newly_removed = true;
   }
 
   bool operator==(const Lifetime&) const = default;

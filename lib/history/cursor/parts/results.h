@@ -45,6 +45,8 @@ struct LastVerdict {
   OptionalTime stuck_since_ms;
   OptionalTime leftover_since_ms;  // see model::CursorVerdict
   OptionalTime kept_ms;            // the last poll at which a keep or a silence applied while no consumer was connected
+  // Set only for an abandoned, unused or suspect subscription: the owner for which its removal counts, or "".
+  std::optional<std::string> leftover_owner;
   model::Severity severity = model::Severity::kInfo;
   model::Drain drain = model::Drain::kNone;
   bool consumer_gone = false;  // see model::CursorVerdict
@@ -68,6 +70,9 @@ struct PinnedStorage {
   SampleWindow samples;               // the pinned bytes over the last detect.abandoned_after
   std::optional<ReclaimableBytes> reclaimable;
   model::OffloadedBytes offloaded;  // the parts of `bytes` and `reclaimable` that are in tiered storage
+  // The bytes that stay if this subscription is kept, and the topic's other abandoned, unused or suspect ones are
+  // removed; see model::FreedByRemoval::dependent_bytes(). 0 for a cursor in another state.
+  std::int64_t dependent_bytes = 0;
 
   bool operator==(const PinnedStorage&) const = default;
 };
