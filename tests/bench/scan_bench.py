@@ -23,7 +23,7 @@ from support.program import BINARY
 
 NAMESPACE = "bench/leaks"
 THRESHOLD = ("--abandoned-after", "1s")
-FULL_CONCURRENCY = 18  # a scan without a backoff keeps two stats requests and 16 metadata requests in flight
+FULL_CONCURRENCY = 32  # a scan without a backoff keeps up to 16 stats requests and 16 metadata requests in flight
 MAX_SLOW_CONCURRENCY = 3
 SLOW_SECONDS, PAUSE_SECONDS = 20, 0.4
 SLOW_RUNS = 5  # single runs vary by a factor of four

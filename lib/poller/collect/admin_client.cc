@@ -127,26 +127,30 @@ AdminClient::Queue& AdminClient::find_or_create_queue(const QueueId& id) {
   auto found = queues_.find(id);
   if (found == queues_.end())
     found = queues_.emplace(id, Queue{ConcurrencyLimit(limits_.stats_in_flight), Breakers(timeout_)}).first;
-  found->second.limit.set_max(max_in_flight(id.kind));
+  found->second.limit.set_max(max_in_flight(id.kind, found->second));
   return found->second;
 }
 
-int AdminClient::max_in_flight(QueueKind kind) const {
+int AdminClient::max_in_flight(QueueKind kind, const Queue& queue) const {
   // Limit the concurrency to the number of requests that the rate limit allows in kMaxWaitSeconds. More requests would
   // only wait for their turn, and could keep the poll running past its deadline.
   constexpr double kMaxWaitSeconds = 0.2;
-  const auto useful = [](double per_second, int low, int high) {
-    return static_cast<int>(std::clamp<double>(per_second * kMaxWaitSeconds, low, high));
+  const auto requests_within = [](double seconds, double per_second, int low, int high) {
+    return static_cast<int>(std::clamp<double>(per_second * seconds, low, high));
   };
   switch (kind) {
     case QueueKind::kStats:
-      return useful(limits_.stats_per_second, limits_.stats_in_flight, limits_.max_stats_in_flight);
+      return requests_within(kMaxWaitSeconds, limits_.stats_per_second, limits_.stats_in_flight,
+                             limits_.max_stats_in_flight);
     case QueueKind::kMetadata:
-      return useful(limits_.metadata_per_second, 2, kMaxMetadataInFlight);
+      return requests_within(kMaxWaitSeconds, limits_.metadata_per_second, 2, kMaxMetadataInFlight);
     case QueueKind::kOther:
       break;
   }
-  return limits_.stats_in_flight;
+  // This queue has no rate limit. It grows only as far as the distance to the server keeps it below the metadata rate.
+  const std::chrono::duration<double> round_trip = queue.lowest_latency.value_or(Duration{0});
+  return requests_within(round_trip.count(), limits_.metadata_per_second, limits_.stats_in_flight,
+                         limits_.max_stats_in_flight);
 }
 
 // A request that goes directly to a broker needs no remembered owner, because the broker stats have named the owner.
@@ -396,13 +400,17 @@ asio::awaitable<void> AdminClient::on_success(const Call* call, const Attempt* a
   server.failed_last_poll = false;
   if (!inventory::is_streamed(request.endpoint)) server.mean_latency += (attempt->took - server.mean_latency) / 16;
   queue.breakers.on_success({request, call->method});
+  queue.lowest_latency = std::min(attempt->took, queue.lowest_latency.value_or(Duration::max()));
   if (!queue.limit.was_sent_after_decrease(attempt->sent)) co_return;
   queue.limit.on_success(attempt->took);
-  if (request.topic.empty() || call->method != http::Method::kGet || attempt->status() >= 300) co_return;
+  const bool reacts_to_latency =
+      call->queue.kind != QueueKind::kOther || limits_.max_stats_in_flight > limits_.stats_in_flight;
+  const bool is_canary = !request.topic.empty() || (reacts_to_latency && !request.ns.empty());
+  if (!is_canary || call->method != http::Method::kGet || attempt->status() >= 300) co_return;
 
   auto& endpoint = queue.endpoints[request.endpoint];
   const auto latency = endpoint.canaries.add(request, attempt->took, now());
-  if (latency == Canaries::Latency::kUnknown || call->queue.kind == QueueKind::kOther) co_return;
+  if (latency == Canaries::Latency::kUnknown || !reacts_to_latency) co_return;
   if (latency == Canaries::Latency::kHigh) {
     // Slow responses may only mean that the topics are large. To test for overload, repeat the fastest earlier request
     // and see whether it is now slow too.

@@ -37,11 +37,12 @@ struct QueueId {
 };
 
 struct RequestLimits {
-  // The number of concurrent requests with which every queue starts. A queue of the kind kOther stays at this number.
+  // The number of concurrent requests with which every queue starts.
   int stats_in_flight = 1;
   double stats_per_second = 1;     // stats requests per second to each broker
   double metadata_per_second = 1;  // metadata requests per second to all brokers together
-  // A broker's stats queue grows to this many concurrent requests while the broker responds quickly.
+  // The queues of the kinds kStats and kOther grow to this many concurrent requests while their server responds
+  // quickly.
   int max_stats_in_flight = stats_in_flight;
 };
 
@@ -144,6 +145,7 @@ class AdminClient {
     // The failures of requests that will be sent again, by path.
     std::map<std::string, FailedAttempts> earlier_failures = {};
     std::string last_error = {};
+    std::optional<Duration> lowest_latency = {};  // of all successful requests; about the network's round trip
   };
   struct Server {
     Throttle throttle;
@@ -167,7 +169,7 @@ class AdminClient {
   enum class FailureAction : std::uint8_t { kRetry, kPostpone, kGiveUp };
 
   Queue& find_or_create_queue(const QueueId& id);
-  int max_in_flight(QueueKind kind) const;
+  int max_in_flight(QueueKind kind, const Queue& queue) const;
   // Returns the broker to which the request can go instead of the configured URL, if there is one.
   std::optional<urls::Origin> remembered_owner(const Call& call) const;
   std::string ejection_reason(const urls::Origin& origin) const;

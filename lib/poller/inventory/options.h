@@ -27,9 +27,13 @@ struct Options : config::Poll {
     return requests_per_second(metadata_requests_per_second, 20, queued_reads);
   }
   // The number of concurrent stats requests per broker: at first, and at most. With the setting "auto", only a one-time
-  // scan sends more than at first.
+  // scan sends more than at first, as far as its memory has room for large responses.
   int stats_in_flight() const { return requests_in_flight.value_or(2); }
-  int max_stats_in_flight() const { return single_scan ? requests_in_flight.value_or(16) : stats_in_flight(); }
+  int max_stats_in_flight() const {
+    constexpr std::size_t kLargeResponseBytes = std::size_t{16} << 20;
+    if (!single_scan || requests_in_flight) return stats_in_flight();
+    return static_cast<int>(std::clamp<std::size_t>(memory.max_buffer_bytes() / kLargeResponseBytes, 2, 16));
+  }
 
   std::string seed;     // "host:port" of the configured URL, or "a:port,b:port" if it has several hosts
   std::string cluster;  // configured cluster label; if empty, the name that Pulsar reports is used
