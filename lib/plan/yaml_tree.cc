@@ -6,16 +6,60 @@
 #include <yaml-cpp/parser.h>
 
 #include <algorithm>
-#include <boost/interprocess/streams/bufferstream.hpp>
+#include <array>
+#include <istream>
 #include <map>
+#include <streambuf>
+#include <string_view>
 #include <utility>
+
+#include "base/lookup.h"
 
 namespace tidemark::plan {
 namespace {
 
+// Passes a text to yaml-cpp, and limits how far that library reads ahead. If a list or map in brackets could be a key,
+// yaml-cpp queues all of its tokens before it reports the first value, which takes up to 350 bytes for each indicator.
+class YamlInput final : public std::streambuf {
+ public:
+  explicit YamlInput(std::string_view text) : unread_(text) {}
+
+  void on_value(const YAML::Mark& mark) {
+    last_value_ = mark;
+    queued_indicators_ = 0;
+  }
+
+ private:
+  int_type underflow() override {
+    constexpr std::ptrdiff_t kMaxQueuedIndicators = 2'000'000;
+    constexpr std::string_view kIndicators = ",:[]{}?&*!#\"'";
+    if (queued_indicators_ > kMaxQueuedIndicators)
+      throw YAML::Exception(last_value_, "a list or map in brackets is too long; write one entry per line instead");
+    const std::string_view chunk = unread_.substr(0, buffer_.size());
+    if (chunk.empty()) return traits_type::eof();
+    unread_.remove_prefix(chunk.size());
+    for (const char indicator : kIndicators) queued_indicators_ += std::ranges::count(chunk, indicator);
+    setg(buffer_.data(), buffer_.data(), std::ranges::copy(chunk, buffer_.data()).out);
+    return traits_type::to_int_type(chunk.front());
+  }
+
+  std::string_view unread_;
+  std::array<char, 4096> buffer_{};
+  YAML::Mark last_value_;
+  std::ptrdiff_t queued_indicators_ = 0;
+};
+
+bool names_subscription(const YamlValue& entry) {
+  const auto has = [&](std::string_view key) {
+    const auto found = std::ranges::find(entry.items, key, &YamlValue::text);
+    return entry.items.end() - found > 1 && !std::next(found)->text.empty();
+  };
+  return has("topic") && has("subscription");
+}
+
 class YamlTreeBuilder final : public YAML::EventHandler {
  public:
-  explicit YamlTreeBuilder(const CursorTaker& take) : take_(take) {}
+  YamlTreeBuilder(const CursorTaker& take, YamlInput& input) : take_(take), input_(input) {}
   YamlValue release() { return std::move(document_); }
 
   void OnDocumentStart(const YAML::Mark&) override { open_.emplace_back(); }
@@ -35,16 +79,18 @@ class YamlTreeBuilder final : public YAML::EventHandler {
     add(std::move(value), YAML::NullAnchor);
   }
   void OnScalar(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor, const std::string& value) override {
+    constexpr std::size_t kMaxScalarBytes = std::size_t{1} << 20;
+    if (value.size() > kMaxScalarBytes) throw YAML::Exception(mark, "a value is longer than 1 MiB");
     add({Kind::kScalar, mark, value}, anchor);
   }
   void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
                        YAML::EmitterStyle::value) override {
     if (open_.size() == 1) throw YAML::Exception(mark, kNotAPlanError);  // without reading a long list to its end
-    open_.push_back({{Kind::kList, mark}, anchor});
+    open_.push_back({{Kind::kList, mark}, anchor, values_});
   }
   void OnMapStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
                   YAML::EmitterStyle::value) override {
-    open_.push_back({{Kind::kMap, mark}, anchor});
+    open_.push_back({{Kind::kMap, mark}, anchor, values_});
   }
   void OnSequenceEnd() override { close(); }
   void OnMapEnd() override { close(); }
@@ -55,9 +101,13 @@ class YamlTreeBuilder final : public YAML::EventHandler {
   struct OpenYamlCollection {
     YamlValue value;
     YAML::anchor_t anchor = YAML::NullAnchor;
+    std::size_t values_before = 0;  // `values_` at the start of the collection
   };
 
   void add(YamlValue value, YAML::anchor_t anchor) {
+    input_.on_value(value.mark);
+    if (++values_ > max_values_)
+      throw YAML::Exception(value.mark, "the file has over a million values that describe no subscription");
     const auto is_leaf = [](const YamlValue& item) { return item.items.empty() && item.kind != Kind::kTaken; };
     if (anchor != YAML::NullAnchor && std::ranges::all_of(value.items, is_leaf)) anchored_[anchor] = value;
     open_.back().value.items.push_back(std::move(value));
@@ -65,19 +115,38 @@ class YamlTreeBuilder final : public YAML::EventHandler {
   void close() {
     auto closed = std::move(open_.back());
     open_.pop_back();
-    const bool is_offered = take_ && closed.value.kind == Kind::kMap && closed.anchor == YAML::NullAnchor;
-    if (is_offered && is_in_cursor_list() && take_(closed.value)) closed.value = {Kind::kTaken, closed.value.mark};
+    const std::string_view list = closed.value.kind == Kind::kMap ? open_list_name() : "";
+    if (list == "cursors" && take_ && closed.anchor == YAML::NullAnchor) offer(closed);
+    if (equals_any(list, {"skipped", "kept"}) && names_subscription(closed.value)) max_values_ += kValuesPerEntry;
     closed.value.items.shrink_to_fit();
     add(std::move(closed.value), closed.anchor);
   }
 
-  bool is_in_cursor_list() const {
-    if (open_.back().value.kind != Kind::kList) return false;
-    const std::vector<YamlValue>& siblings = open_[open_.size() - 2].value.items;
-    return !siblings.empty() && siblings.back().text == "cursors";
+  void offer(OpenYamlCollection& cursor) {
+    const bool is_taken = take_(cursor.value);
+    if (is_taken) max_values_ += kValuesPerGroup;
+    // The first invalid entry is enough for an error message, even if all entries of a large plan are invalid.
+    if (!is_taken && !std::exchange(has_invalid_cursor_, true)) return;
+    cursor.value = {is_taken ? Kind::kTaken : Kind::kNull, cursor.value.mark};
+    values_ = cursor.values_before;
   }
 
+  // Returns the key of the innermost open collection if that is a list, and otherwise "".
+  std::string_view open_list_name() const {
+    if (open_.back().value.kind != Kind::kList) return {};
+    const std::vector<YamlValue>& siblings = open_[open_.size() - 2].value.items;
+    return siblings.empty() ? std::string_view() : siblings.back().text;
+  }
+
+  // Only the number of subscriptions makes a real plan large, so each one raises the limit on the values in the tree.
+  static constexpr std::size_t kValuesPerGroup = 64;  // each entry of `cursors` may have a group of its own
+  static constexpr std::size_t kValuesPerEntry = 12;  // of `skipped` and `kept`
+
   const CursorTaker& take_;
+  YamlInput& input_;
+  std::size_t values_ = 0;
+  std::size_t max_values_ = 1'000'000;
+  bool has_invalid_cursor_ = false;
   std::vector<OpenYamlCollection> open_;  // the collections that have not ended, outermost first
   std::map<YAML::anchor_t, YamlValue> anchored_;
   std::size_t alias_bytes_ = 0;
@@ -87,8 +156,9 @@ class YamlTreeBuilder final : public YAML::EventHandler {
 }  // namespace
 
 YamlValue parse_yaml(const std::string& text, const CursorTaker& take) {
-  boost::interprocess::ibufferstream input(text.data(), text.size());
-  YamlTreeBuilder builder(take);
+  YamlInput buffer(text);
+  std::istream input(&buffer);
+  YamlTreeBuilder builder(take, buffer);
   try {
     YAML::Parser(input).HandleNextDocument(builder);
   } catch (const YAML::DeepRecursion& error) {

@@ -69,7 +69,6 @@ HEADERS = {
     "boost/container/": {"base", "detector", "history"},
     "boost/container_hash/": {"exporter"},
     "boost/flyweight.hpp": {"topics"},
-    "boost/interprocess/streams/": {"plan"},
     "boost/mp11/": {"model"},
     "boost/pending/disjoint_sets.hpp": {"advice"},
     "boost/pfr/": {"model"},
