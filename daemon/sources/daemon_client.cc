@@ -55,7 +55,7 @@ Error daemon_status_error(int status) {
 }  // namespace
 
 Result<std::unique_ptr<DaemonClient>> DaemonClient::create(const config::DaemonAccess& access,
-                                                           std::size_t max_memory_bytes) {
+                                                           std::size_t max_summary_bytes) {
   auto self = std::make_unique<DaemonClient>();
   const std::optional<urls::Proxy> proxy = monitor::parse_optional_proxy(access.proxy_url);
   http::TlsOptions tls = monitor::make_tls_options(access.tls);
@@ -65,7 +65,7 @@ Result<std::unique_ptr<DaemonClient>> DaemonClient::create(const config::DaemonA
   if (!client) return client.error().at("daemon");
   self->client_ = std::move(*client);
   self->credentials_ = monitor::make_http_credentials(access.auth, access.tls, proxy);
-  self->max_memory_bytes_ = std::min(max_memory_bytes, kMaxUnpackedBytes);
+  self->max_summary_bytes_ = max_summary_bytes;
   return self;
 }
 
@@ -74,21 +74,22 @@ Result<history::StateSnapshot> DaemonClient::read_summary(const std::string& url
   options.connect = std::chrono::seconds{5};
   options.idle = options.total = std::chrono::seconds{10};
   options.max_body = kMaxSummaryBytes;
-  return read(url, fmt::format("position={}&history=false", position), options, {});
+  return read(url, fmt::format("position={}&history=false", position), options, {}, max_summary_bytes_);
 }
 
 Result<history::StateSnapshot> DaemonClient::read_history(const std::string& url, std::size_t position,
                                                           const inventory::Filter& places,
-                                                          const history::TopicFilter& wanted) {
+                                                          const history::TopicFilter& wanted, std::size_t max_bytes) {
   http::GetOptions options;
   options.idle = std::chrono::minutes{1};
   options.total = std::chrono::minutes{5};
-  options.max_body = kMaxAnswerBytes;
-  return read(url, fmt::format("position={}{}", position, query_for_places(places)), options, wanted);
+  options.max_body = std::min(kMaxAnswerBytes, max_bytes / 2);
+  return read(url, fmt::format("position={}{}", position, query_for_places(places)), options, wanted, max_bytes);
 }
 
 Result<history::StateSnapshot> DaemonClient::read(const std::string& url, const std::string& query,
-                                                  http::GetOptions options, const history::TopicFilter& wanted) {
+                                                  http::GetOptions options, const history::TopicFilter& wanted,
+                                                  std::size_t max_bytes) {
   constexpr int kRetriesWhileBusy = 3;
   Result<urls::Url> address = urls::parse_url(url);
   if (!address) return address.error();
@@ -105,16 +106,18 @@ Result<history::StateSnapshot> DaemonClient::read(const std::string& url, const 
   if (!response) {
     if (was_refused) return Error{Errc::kNetwork, url + ": no daemon listens there"};
     const Errc code = response.error().code();
+    if (code == Errc::kTooLarge)
+      return Error{code, fmt::format("{}; {}", response.error().text(), kLargeHistoryAdvice)};
     if (code == Errc::kTruncated) return Error{Errc::kMalformed, response.error().text()};
     return Error{code == Errc::kNetwork ? Errc::kHttpStatus : code, response.error().text()};
   }
   if (response->head.status != 200) return daemon_status_error(response->head.status).at(url);
-  Result<history::StateSnapshot> answer = state_file::read_answer(response->body, wanted, max_memory_bytes_);
+  Result<history::StateSnapshot> answer =
+      state_file::read_answer(response->body, wanted, std::min(max_bytes, kMaxUnpackedBytes));
   if (answer) return answer;
-  const bool is_too_large = answer.error().code() == Errc::kTooLarge;
-  return Error{answer.error().code(),
-               fmt::format("{}: the daemon's answer {}{}", url, answer.error().text(),
-                           is_too_large ? "; select fewer topics with --tenant or --namespace" : "")};
+  std::string text = fmt::format("{}: the daemon's answer {}", url, answer.error().text());
+  if (answer.error().code() == Errc::kTooLarge) text += fmt::format("; {}", kLargeHistoryAdvice);
+  return Error{answer.error().code(), std::move(text)};
 }
 
 // This does not use run_blocking(), which would replace the signal handlers of tidemark-cleanup.

@@ -28,6 +28,11 @@ Error missing_daemon_error(const Error& cause) {
   return {Errc::kNetwork, cause.text() + ". To continue without a daemon's history and rules, pass --daemon none"};
 }
 
+// merge_history() briefly has two lists of the topics.
+std::size_t held_bytes(const history::StateSnapshot& state) {
+  return state.history.bytes() + 2 * sizeof(history::SavedTopic) * state.history.topics.size();
+}
+
 // In a shard's pod, a command reads that shard's namespaces unless the user asks for others.
 bool reaches_beyond_shard(const Sources& sources, const config::Cluster& cluster, const inventory::Filter& places) {
   const Result<model::Shard> own = monitor::resolve_shard(cluster, monitor::host_name());
@@ -84,8 +89,9 @@ Result<std::optional<history::StateSnapshot>> ScanSources::read_history(const in
       return true;
     };
     const bool is_whole = !merged && has_same_topics(source, filter);
-    Result<history::StateSnapshot> read = reader_.read_history(source, is_whole ? inventory::Filter{} : filter,
-                                                               is_whole ? history::TopicFilter{} : wanted);
+    Result<history::StateSnapshot> read =
+        reader_.read_history(source, is_whole ? inventory::Filter{} : filter,
+                             is_whole ? history::TopicFilter{} : wanted, merged ? held_bytes(*merged) : 0);
     if (!read) return missing_daemon_error(read.error());
     if (adds_namespace) print_note(describe_history(source, now));
     if (merged) {

@@ -7,8 +7,10 @@
 #include <system_error>
 
 #include "base/lookup.h"
+#include "base/units.h"
 #include "config/load.h"
 #include "history/state_file/state_folder.h"
+#include "poller/inventory/memory_budget.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -44,6 +46,12 @@ int rank_of(const Source& source) {
   return (source.is_named ? 0 : 2) + (source.kind == Source::Kind::kDaemon ? 0 : 1);
 }
 
+// A topic's history takes under a quarter of the memory that a scan charges for the topic. So the history of the topics
+// that a scan can hold fits, and there is room for a daemon's compressed answer and for the scan itself.
+std::size_t max_history_bytes(const config::Settings& settings) {
+  return inventory::MemoryBudget::for_command(settings.memory.max_bytes).max_topic_bytes() / 4;
+}
+
 }  // namespace
 
 Result<SourceReader> SourceReader::create(const ClusterSettings& settings, SourceNames names) {
@@ -58,8 +66,7 @@ Result<SourceReader> SourceReader::create(const ClusterSettings& settings, Sourc
     access.auth = {};
     access.tls.cert_file = access.tls.key_file = "";
   }
-  Result<std::unique_ptr<DaemonClient>> client =
-      DaemonClient::create(access, static_cast<std::size_t>(settings.all.memory.max_bytes));
+  Result<std::unique_ptr<DaemonClient>> client = DaemonClient::create(access, max_history_bytes(settings.all));
   if (!client) return client.error();
   reader.client_ = std::move(*client);
   return reader;
@@ -92,12 +99,20 @@ Sources SourceReader::find(const Identify& identify) {
 }
 
 Result<history::StateSnapshot> SourceReader::read_history(const Source& source, const inventory::Filter& places,
-                                                          const history::TopicFilter& wanted) {
+                                                          const history::TopicFilter& wanted, std::size_t held_bytes) {
+  const std::size_t limit = max_history_bytes(own_.all);
+  const std::size_t max_bytes = limit - std::min(limit, held_bytes);
   if (source.kind == Source::Kind::kDaemon)
-    return client_->read_history(source.location, source.position, places, wanted);
-  state_file::LoadedState loaded = state_file::read_state_file(source.location, wanted);
+    return client_->read_history(source.location, source.position, places, wanted, max_bytes);
+  state_file::LoadedState loaded =
+      state_file::read_state_file(source.location, wanted, history::Extent::kWhole, max_bytes);
   if (!loaded.snapshot)
     return Error{Errc::kIo, loaded.error.empty() ? source.location + ": was deleted" : loaded.error};
+  // A part of the history is not enough, because the rest may show that a subscription is in use.
+  if (loaded.snapshot->omitted > 0) {
+    return Error{Errc::kTooLarge, fmt::format("{}: the history needs more than {}; {}", source.location,
+                                              format_bytes(static_cast<std::int64_t>(max_bytes)), kLargeHistoryAdvice)};
+  }
   if (loaded.follows_crash) loaded.snapshot->history.mark_crash();
   return std::move(*loaded.snapshot);
 }

@@ -33,8 +33,9 @@ class SourceReader {
   Sources find(const Identify& identify);
 
   // Reads the history of a source. A daemon is asked only for `places`. For `wanted`, see history::read_state_stream().
+  // Returns kTooLarge if memory.max_bytes has no room for it beside the `held_bytes` of other histories.
   Result<history::StateSnapshot> read_history(const Source& source, const inventory::Filter& places,
-                                              const history::TopicFilter& wanted);
+                                              const history::TopicFilter& wanted, std::size_t held_bytes = 0);
 
   const SourceNames& names() const { return names_; }
 

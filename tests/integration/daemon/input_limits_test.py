@@ -6,7 +6,7 @@ import shlex
 import pytest
 
 from support.fake_broker import Broker, Subscription, Topic
-from support.program import BINARY, FAST, SANITIZED, Daemon, options, run, run_cleanup
+from support.program import BINARY, CLEANUP_BINARY, FAST, SANITIZED, Daemon, options, run, run_cleanup
 
 CLUSTER = "clusters: [{url: 'http://localhost:1'}]\n"
 
@@ -44,6 +44,28 @@ def test_plan(tmp_path, text, message):
     done = run_cleanup(tmp_path / "plan.yaml")
     assert done.code == 2
     assert message in done.err
+
+
+@pytest.mark.skipif(SANITIZED, reason="a sanitizer needs unlimited address space")
+@pytest.mark.parametrize(
+    "start, repeated, end, message",
+    [
+        ("remove: [", "x,", "x]", "over a million values"),
+        ("remove:\n", "- x\n", "", "over a million values"),
+        ("skipped: [", "{topic,subscription},", "x]", "over a million values"),
+        ("remove:\n- cursors: [", "{},", "x]", "over a million values"),
+        ("remove:\n- [", "x,", "x]", "in brackets is too long"),
+        ("remove:\n- {", "x,", "x}", "in brackets is too long"),
+        ("remove: ", "[", "", "in brackets is too long"),
+        ("remove: ", "x", "", "longer than 1 MiB"),
+    ],
+)
+def test_huge_plan_is_refused_within_a_memory_limit(tmp_path, start, repeated, end, message):
+    plan = tmp_path / "plan.yaml"
+    plan.write_text(f"tidemark_plan: 3\n{start}{repeated * (60_000_000 // len(repeated))}{end}\n")
+    done = run("-c", f"ulimit -v 1500000; {shlex.join([CLEANUP_BINARY, str(plan)])}", program="sh")
+    plan.unlink()
+    assert (done.code, message in done.err) == (2, True), done
 
 
 def test_directory_as_a_plan(tmp_path):
@@ -111,3 +133,23 @@ def test_state_that_does_not_fit_is_kept_aside_and_reported(tmp_path):
         with Daemon(broker.url, **state) as daemon:
             daemon.wait_polls(2)
             assert daemon.values("tidemark_untracked", kind="histories") == [0]
+
+
+@pytest.mark.parametrize("source", ["--state", "--daemon"])
+def test_scan_refuses_a_history_that_does_not_fit(tmp_path, source):
+    """Long names make the history of 100 topics larger than the 8 MB that a limit of 41 MiB leaves for it."""
+    names = [f"{i}-{'x' * 1000}" for i in range(100)]
+    topics = [Topic(f"orders-{i}", *(Subscription(name, consumers=1) for name in names)) for i in range(100)]
+    with (
+        Broker(topics) as broker,
+        Daemon(broker.url, state__path=str(tmp_path), poll__interval="1h") as daemon,
+    ):
+        daemon.wait_ready()
+        if source == "--state":
+            daemon.end()
+        location = tmp_path if source == "--state" else f"http://{daemon.address}"
+        scan = ["scan", broker.url, source, location, "--set", "memory.max_bytes=41MiB", "--fail-on", "never"]
+        done = run(*scan)
+        assert (done.code, "needs more than" in done.err, "raise memory.max_bytes" in done.err) == (2, True, True), done
+        done = run(*scan, "--topic", "acme/shop/orders-1")
+        assert (done.code, "using the history" in done.err) == (0, True), done
