@@ -1,25 +1,27 @@
 #include "advice/keep_commands.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include <array>
 #include <string>
 
 #include "base/text/display_text.h"
+#include "model/keep_command.h"
 
 namespace tidemark::advice {
 namespace {
 
 Command set_property_command(std::string_view ns, std::string_view key, std::string_view value) {
-  // The quotes let the user type a reason of several words.
-  std::string property = formats::quote_for_shell(fmt::format("{}={}", key, value));
-  if (!property.ends_with('\'')) property = fmt::format("'{}'", property);
-  return Command(
-      fmt::format("pulsar-admin namespaces set-properties {}\n-p {}", formats::quote_for_shell(ns), property));
+  const std::array keys{std::string(key)};
+  return Command(fmt::to_string(fmt::join(model::keep_command_parts(ns, keys, value), "\n")));
 }
 
 }  // namespace
 
-Command set_keep_command(std::string_view ns, std::string_view key) { return set_property_command(ns, key, "REASON"); }
+Command set_keep_command(std::string_view ns, std::string_view key) {
+  return set_property_command(ns, key, model::kKeepReasonPlaceholder);
+}
 
 Command end_keep_command(std::string_view ns, std::string_view key) {
   // Before Pulsar 5, remove-property turns a space into '+', and so removes nothing.
