@@ -14,6 +14,7 @@
 #include "advice/command.h"
 #include "base/time.h"
 #include "config/settings.h"
+#include "daemon/cli/commit.h"
 #include "daemon/server/config_file_watch.h"
 #include "exporter/self_metrics.h"
 #include "history/state_file/state_folder.h"
@@ -56,7 +57,7 @@ struct ServiceContext {
   boost::asio::thread_pool worker{1};
   // The thread that reads and writes state files, so that a hung disk blocks nothing else.
   boost::asio::thread_pool disk{1};
-  exporter::SelfMetrics metrics{TIDEMARK_VERSION};
+  exporter::SelfMetrics metrics{TIDEMARK_VERSION, kCommit};
   web::PageCache cache{worker, clock};
   std::vector<web::ServedState> states;                 // One for each cluster, in the order of the configuration.
   std::optional<state_file::StateFolder> state_folder;  // The folder for state files. Empty if state.path is not set.

@@ -61,7 +61,7 @@ struct SelfMetrics::Impl {
   Family<Gauge>& up = register_family(registry, prometheus::BuildGauge(), "tidemark_up",
                                       "1 if at least one broker responded in the last completed poll.");
   Family<Gauge>& build_info = register_family(registry, prometheus::BuildGauge(), "tidemark_build_info",
-                                              "Version of the running binary. The value is always 1.");
+                                              "Version and commit of the running binary. The value is always 1.");
   Family<Histogram>& poll_duration =
       register_family(registry, prometheus::BuildHistogram(), "tidemark_poll_duration_seconds", "Duration of polls.");
   Family<Counter>& requests =
@@ -110,8 +110,10 @@ struct SelfMetrics::Impl {
   }
 };
 
-SelfMetrics::SelfMetrics(const std::string& version) : impl_(std::make_unique<Impl>()) {
-  impl_->build_info.Add({{"version", version}}).Set(1);
+SelfMetrics::SelfMetrics(const std::string& version, const std::string& revision) : impl_(std::make_unique<Impl>()) {
+  Labels labels{{"version", version}};
+  if (!revision.empty()) labels.emplace("revision", revision);
+  impl_->build_info.Add(labels).Set(1);
 }
 
 SelfMetrics::~SelfMetrics() = default;

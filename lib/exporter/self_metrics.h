@@ -21,8 +21,8 @@ struct MemoryUsage {
 
 class SelfMetrics {
  public:
-  // `version` becomes the label of tidemark_build_info.
-  explicit SelfMetrics(const std::string& version);
+  // The arguments become the labels of tidemark_build_info. `revision` is the commit, and adds no label if it is empty.
+  explicit SelfMetrics(const std::string& version, const std::string& revision = {});
   ~SelfMetrics();
   SelfMetrics(const SelfMetrics&) = delete;
   SelfMetrics& operator=(const SelfMetrics&) = delete;

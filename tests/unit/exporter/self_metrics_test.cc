@@ -19,6 +19,11 @@ TEST_CASE("a cluster has self metrics before its first poll") {
   CHECK(text[R"(tidemark_poll_duration_seconds_count{pulsar_cluster="c"})"] == 0);
 }
 
+TEST_CASE("the build information tells two commits of one version apart") {
+  const MetricsText text(SelfMetrics("0.1.0", "0123456789ab").serialize());
+  CHECK(text[R"(tidemark_build_info{revision="0123456789ab",version="0.1.0"})"] == 1);
+}
+
 TEST_CASE("self metrics record polls, requests, decode errors, state writes and reloads") {
   SelfMetrics metrics("0.1.0");
   metrics.record_completed_poll("c", Duration{1500}, /*reached=*/true);

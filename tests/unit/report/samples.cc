@@ -282,7 +282,7 @@ testing::Poll snapshot() {
 
 std::string self_metrics() {
   const auto cluster = snapshot().cluster;
-  exporter::SelfMetrics metrics("0.1.0");
+  exporter::SelfMetrics metrics("0.1.0", "0123456789ab");
   metrics.add_cluster(cluster);
   metrics.record_completed_poll(cluster, Duration{1500}, /*reached=*/true);
   metrics.record_http_response(cluster, "stats", 200, Duration{30});
