@@ -59,6 +59,55 @@ void export_disk_used_bytes(Samples& out, const MetricSource& source) {
   out.add(source.cluster.with("part", "remainder"), disks->remainder_bytes);
 }
 
+std::string_view category_label(model::Category category) {
+  using model::Category;
+  switch (category) {
+    case Category::kNoConsumer:
+      return "no_consumer";
+    case Category::kStuck:
+      return "stuck_cursor";
+    case Category::kRecentlyUsed:
+      return "recently_used";
+    case Category::kBacklog:
+      return "backlog";
+    case Category::kKept:
+      return "silenced_or_protected";
+    case Category::kRetention:
+      return "retention";
+    case Category::kFailedOffload:
+      return "not_offloaded";
+    case Category::kAcknowledged:
+      return "acknowledged";
+    case Category::kCompacted:
+      return "compacted_topics";
+    case Category::kDeleted:
+      return "deleted_data";
+    case Category::kNoTopic:
+      return "unreferenced";
+    case Category::kUnread:
+      return "unknown";
+    case Category::kOther:
+      break;
+  }
+  return "remainder";
+}
+
+// Assumes that the topics of a namespace need the same disk space for each stored byte.
+void export_disk_bytes_by_category(Samples& out, const MetricSource& source) {
+  const results::Evaluation& evaluation = *source.evaluation;
+  if (evaluation.storage.is_first_pass) return;
+  std::map<model::Category, std::int64_t> sums;
+  for (const auto& [ns, totals] : evaluation.namespaces()) {
+    for (const model::CauseDescriptor& one : model::kCauses | std::views::take(model::kTopicCauseCount))
+      sums[one.category] += totals.topics.disk_bytes(one.cause);
+  }
+  for (const results::OutsideBytes& row : evaluation.storage.outside_topics)
+    sums[category_of(row.cause)] += row.disk_bytes;
+  for (const auto& [category, bytes] : sums) {
+    if (bytes > 0) out.add(source.cluster.with("category", category_label(category)), bytes);
+  }
+}
+
 void export_growth_by_cause(Samples& out, const MetricSource& source) {
   const auto& evaluation = *source.evaluation;
   std::map<std::string_view, double> per_day;
@@ -125,6 +174,10 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
      "Used space of all ledger disks: all copies of topic data, deleted data that awaits compaction, unreferenced "
      "data that is live but in no topic, and the remainder, which includes excluded namespaces and other shards.",
      export_disk_used_bytes},
+    {"tidemark_disk_category_bytes",
+     "Used space by the bars of tidemark scan, such as no_consumer, including replicas. With shards or without the "
+     "bookies' metrics, it omits the remainder.",
+     export_disk_bytes_by_category},
     {"tidemark_disk_growth_bytes_per_second",
      "Mean disk growth expected in the next ten days by cause, including replicas.", export_growth_by_cause},
     {"tidemark_namespace_disk_growth_bytes_per_second",
