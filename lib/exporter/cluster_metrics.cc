@@ -58,6 +58,8 @@ MetricSource make_source(const ClusterMetricsInput& part, MetricLimits limits) {
   select_groups(source);
   const auto has_series = [&](const results::GroupKey& group) { return source.groups.contains(group); };
   source.owned_groups = find_owned_groups(*part.evaluation, has_series);
+  source.notice_tickets = find_notice_tickets(*part.snapshot, *part.evaluation, limits.max_cursor_series);
+  source.removals = count_removals_by_owner(*part.evaluation);
   return source;
 }
 
@@ -90,7 +92,7 @@ void copy_samples(const Samples& samples, std::vector<prometheus::ClientMetric>&
   for (std::size_t i = 0; i < metrics.size(); ++i) {
     const auto& [labels, value] = samples.values[i];
     labels.copy_to(metrics[i].label);
-    metrics[i].gauge.value = value;
+    metrics[i].gauge.value = metrics[i].counter.value = value;
   }
 }
 
@@ -103,7 +105,7 @@ void write_families(RenderedMetrics& rendered, std::span<const FamilyDefinition>
   out.exceptions(std::ios::badbit);  // Otherwise a failed allocation would silently truncate the text.
   std::vector<prometheus::MetricFamily> batch(1);
   auto& family = batch.front();
-  for (const auto& [name, help, collect] : definitions) {
+  for (const auto& [name, help, collect, type] : definitions) {
     Samples samples{.hash = std::hash<std::string_view>{}(name)};
     for (const auto& source : sources) collect(samples, source);
     if (samples.values.empty()) continue;
@@ -115,7 +117,7 @@ void write_families(RenderedMetrics& rendered, std::span<const FamilyDefinition>
       copy_samples(samples, family.metric);
       family.name = name;
       family.help = help;
-      family.type = prometheus::MetricType::Gauge;
+      family.type = type;
       prometheus::TextSerializer{}.Serialize(out, batch);
     }
     rendered.families[hash] = {offset, text.size() - offset};
@@ -130,14 +132,22 @@ struct LabelSet::Node {
 };
 
 LabelSet LabelSet::with(std::string_view name, std::string_view value) const {
+  return with_escaped(name, formats::escape_name(value));
+}
+
+LabelSet LabelSet::with_text(std::string_view name, std::string_view text) const {
+  return with_escaped(name, formats::escape_unprintable(text));
+}
+
+// `value` must be valid UTF-8. prometheus-cpp passes other bytes through, and Prometheus would reject the whole scrape.
+LabelSet LabelSet::with_escaped(std::string_view name, std::string value) const {
   if (value.empty()) return *this;
   LabelSet extended;
-  // prometheus-cpp passes invalid UTF-8 through, and Prometheus would reject the whole scrape.
-  extended.last_label_ = std::make_shared<const Node>(Node{*this, {std::string(name), formats::escape_name(value)}});
   extended.size_ = size_ + 1;
   extended.hash_ = hash_;
   boost::hash_combine(extended.hash_, std::hash<std::string_view>{}(name));
   boost::hash_combine(extended.hash_, std::hash<std::string_view>{}(value));
+  extended.last_label_ = std::make_shared<const Node>(Node{*this, {std::string(name), std::move(value)}});
   return extended;
 }
 
@@ -177,7 +187,7 @@ RenderedMetrics update_cluster_metrics(const std::vector<ClusterMetricsInput>& p
   RenderedMetrics out;
   out.text.reserve(previous.text.size() + previous.text.size() / 8);
   for (const auto families : {freshness_families(), poll_families(), finding_families(), namespace_families(),
-                              cursor_families(), bookie_families()}) {
+                              cursor_families(), removal_families(), bookie_families()}) {
     write_families(out, families, sources, previous);
   }
   return out;

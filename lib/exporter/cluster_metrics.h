@@ -18,7 +18,8 @@ namespace tidemark::exporter {
 
 // Cardinality limits. They apply to each cluster separately.
 struct MetricLimits {
-  // Limits the number of cursors that get their own series. The same limit applies to subscription groups.
+  // Limits the number of cursors that get their own series. The same limit applies to subscription groups,
+  // and to removal notices.
   std::size_t max_cursor_series = static_cast<std::size_t>(config::Metrics{}.max_cursor_series);
   // Limits the number of tidemark_finding series per rule.
   std::size_t max_finding_series = static_cast<std::size_t>(config::Metrics{}.max_finding_series);

@@ -4,6 +4,7 @@
 // Never use the labels `cluster`, `namespace`, `type` or `owner`: scrape configurations commonly overwrite them.
 
 #include <prometheus/client_metric.h>
+#include <prometheus/metric_type.h>
 
 #include <compare>
 #include <cstddef>
@@ -18,7 +19,9 @@
 
 #include "base/time.h"
 #include "exporter/cluster_metrics.h"
+#include "exporter/notice_tickets.h"
 #include "exporter/owned_groups.h"
+#include "exporter/removal_counts.h"
 #include "model/results/groups.h"
 
 namespace tidemark::exporter {
@@ -30,6 +33,8 @@ class LabelSet {
 
   // Returns a set with one more label, with unprintable characters escaped. An empty value adds no label.
   LabelSet with(std::string_view name, std::string_view value) const;
+  // Like with(), but leaves backslashes as they are. Use it for text that a person reads or pastes, and not for a name.
+  LabelSet with_text(std::string_view name, std::string_view text) const;
   // Overwrites `labels` with this set's labels in the order they were added, and reuses the memory of its strings.
   void copy_to(std::vector<Label>& labels) const;
   std::size_t hash() const { return hash_; }
@@ -38,12 +43,14 @@ class LabelSet {
 
  private:
   struct Node;
+  LabelSet with_escaped(std::string_view name, std::string value) const;
+
   std::shared_ptr<const Node> last_label_;
   std::size_t size_ = 0;
   std::size_t hash_ = 0;
 };
 
-// Collects the samples of one gauge family.
+// Collects the samples of one family.
 struct Samples {
   // Hash of the family's name and of the samples added so far. It detects a family that is unchanged since the last
   // poll.
@@ -81,6 +88,8 @@ struct MetricSource {
   std::map<std::string_view, results::TopicPtr> topics;
   std::map<results::GroupKey, std::pair<GroupValues, LabelSet>> groups;
   OwnedGroups owned_groups;
+  std::vector<NoticeTicket> notice_tickets;
+  RemovalsByOwner removals;
   // Number of cursors with a finding that get no series of their own because of metrics.max_cursor_series.
   std::size_t suppressed_cursors = 0;
 
@@ -88,15 +97,17 @@ struct MetricSource {
   LabelSet namespace_labels(std::string_view ns) const;
 };
 
-// Defines a family of Prometheus gauges.
+// Defines a family of Prometheus gauges or counters.
 struct FamilyDefinition {
   std::string_view name;
   std::string_view help;
   void (*collect)(Samples& out, const MetricSource& source);
+  prometheus::MetricType type = prometheus::MetricType::Gauge;
 };
 
 std::span<const FamilyDefinition> finding_families();
 std::span<const FamilyDefinition> cursor_families();
+std::span<const FamilyDefinition> removal_families();
 std::span<const FamilyDefinition> namespace_families();
 std::span<const FamilyDefinition> bookie_families();
 std::span<const FamilyDefinition> poll_families();

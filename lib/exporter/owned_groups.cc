@@ -1,11 +1,10 @@
 #include "exporter/owned_groups.h"
 
 #include <algorithm>
-#include <cstddef>
-#include <set>
 #include <utility>
 #include <vector>
 
+#include "exporter/owner_labels.h"
 #include "exporter/partly_read.h"
 
 namespace tidemark::exporter {
@@ -63,10 +62,7 @@ void set_cumulative_pinned_bytes(const PinnedByGroup& pinned, OwnedGroups& group
 
 OwnedGroups find_owned_groups(const results::Evaluation& evaluation,
                               const std::function<bool(const results::GroupKey&)>& has_series) {
-  // Limits the number of series. The owner (a team) comes from a subscription property or consumer metadata, so clients
-  // can create any number of values.
-  constexpr std::size_t kMaxOwners = 1000;
-  std::set<std::string> owners;
+  OwnerLabels owners;
   OwnedGroups groups;
   PinnedByGroup pinned;
   const results::Filter consumerless{.states = model::StateSet::where(model::is_consumerless)};
@@ -75,8 +71,7 @@ OwnedGroups find_owned_groups(const results::Evaluation& evaluation,
     if (is_used_on_some_partition(evaluation, subscription)) return;
     OwnedGroupKey key{{model::namespace_of(subscription.topic), subscription.group}, subscription.owner.value_or("")};
     if (!has_series(key.group)) key.group.second.clear();
-    if (owners.size() < kMaxOwners) owners.insert(key.owner);
-    if (!owners.contains(key.owner)) key.owner.clear();
+    key.owner = std::string(owners.label_for(key.owner));
 
     ++groups[key].subscriptions[model::name_of(last_known_state(subscription))];
     if (const auto bytes = leaked_bytes_of(subscription)) pinned[key].add(results::topic_of(subscription), *bytes);

@@ -117,7 +117,7 @@ TEST_CASE("the sample cluster exports every metric family, and no family uses a 
   const auto text = rendered(report_samples::snapshot(), evaluation);
   const MetricsText metrics(text);
   for (const auto families : {finding_families(), cursor_families(), namespace_families(), bookie_families(),
-                              poll_families(), freshness_families()}) {
+                              removal_families(), poll_families(), freshness_families()}) {
     for (const auto& family : families) {
       INFO(family.name << " needs a value in the sample cluster of tests/unit/report/samples.cc");
       CHECK(metrics.has(std::string(family.name)));

@@ -18,6 +18,7 @@ inline std::vector<model::CursorVerdict> cursors_for_every_metric() {
     // This leaves a partition of "billing" unread, so another group needs an owner.
     if (one.cursor == "billing" && one.state == model::State::kOk) one.connection = model::Connection::kConnected;
     if (one.cursor == "nightly") one.owner = std::string("jobs");
+    if (one.cursor == "nightly") one.notice_due_ms = kNow + kDay;
   }
   return all;
 }
