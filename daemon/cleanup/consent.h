@@ -2,6 +2,9 @@
 // A daemon may have a silence, or may have seen a consumer that the brokers have forgotten. A removal without one
 // therefore needs the user's consent.
 
+#include <set>
+#include <string>
+
 #include "base/result.h"
 #include "daemon/cleanup/cleanup_settings.h"
 #include "daemon/cleanup/rule_watcher.h"
@@ -15,5 +18,10 @@ namespace tidemark::daemon {
 // dry run only prints what would be needed.
 Result<bool> get_consent(const CleanupArguments& arguments, const CleanupSettings& settings, const plan::Plan& plan,
                          const plan::Approvals& approvals, RuleWatcher& rules);
+
+// Returns the namespaces whose notices a run with --notice reads. Returns kConfig unless a daemon's history covers each
+// member that can be approved. No consent replaces that history.
+Result<std::set<std::string>> watched_notice_namespaces(const CleanupArguments& arguments, const plan::Plan& plan,
+                                                        const plan::Approvals& approvals, RuleWatcher& rules);
 
 }  // namespace tidemark::daemon

@@ -12,6 +12,7 @@
 #include <functional>
 #include <iostream>
 #include <optional>
+#include <set>
 #include <string>
 #include <thread>
 #include <utility>
@@ -27,6 +28,8 @@
 #include "daemon/cleanup/consent.h"
 #include "daemon/cleanup/console.h"
 #include "daemon/cleanup/keep_steps.h"
+#include "daemon/cleanup/notice_steps.h"
+#include "daemon/cleanup/notice_text.h"
 #include "daemon/cleanup/prevention_advice.h"
 #include "daemon/cleanup/removal_text.h"
 #include "daemon/cleanup/review.h"
@@ -86,7 +89,7 @@ void print_bookie_activity(const std::string& bookie, const std::string& activit
 class Cleanup {
  public:
   Cleanup(const CleanupArguments& arguments, const CleanupSettings& settings, const PlanFile& file,
-          plan::Approvals given, AdminSession& session, RuleWatcher& rules)
+          plan::Approvals given, AdminSession& session, RuleWatcher& rules, Duration notice)
       : arguments_(arguments),
         settings_(settings),
         file_(file),
@@ -104,7 +107,8 @@ class Cleanup {
                  .report_progress = print_bookie_activity,
                  .report_status = std::bind_front(&Cleanup::show_bookie_status, this),
                  .was_seen_full = std::bind_front(&Sources::has_seen_full, &rules_.sources())},
-        risks_(/*names_all_topics=*/arguments.verbose) {}
+        risks_(/*names_all_topics=*/arguments.verbose),
+        notices_(session, plan_, notice) {}
 
   // Stores the keeps before anything else is checked, so that no refusal of the removals loses them.
   Result<void> store_keeps(const GivenKeeps& keeps) {
@@ -127,9 +131,14 @@ class Cleanup {
   Result<int> run(Duration wait) {
     if (has_plan()) {
       if (const auto connected = connect(); !connected) return connected.error();
+      Result<std::set<std::string>> watched;
+      if (notices_.waits_for_notices()) watched = watched_notice_namespaces(arguments_, plan_, approvals_, rules_);
+      if (!watched) return watched.error();
       const Result<bool> has_consent = get_consent(arguments_, settings_, plan_, approvals_, rules_);
       if (!has_consent) return has_consent.error();
       if (!*has_consent) return kUsage;
+      if (notices_.waits_for_notices())
+        approvals_ = approvals_.with_waiting(notices_.read(cluster_.settings().defaults, std::move(*watched)));
     } else {
       // Full disks can take the brokers down, so they are not asked. A bookie's start time identifies it.
       rules_.find_sources();
@@ -140,9 +149,10 @@ class Cleanup {
     }
     if (const auto found = find_bookies(); !found) return found.error();
     if (!arguments_.apply) return dry_run();
+    if (report_too_many_removals()) return kExitIncomplete;
     const Result<void> confirmed = arguments_.yes ? check_without_asking() : review();
     if (!arguments_.yes) rules_.expire();
-    if (confirmed) return apply(wait);
+    if (confirmed) return report_too_many_removals() ? kExitIncomplete : apply(wait);
     if (!bookies_->is_removal_refused() && !has_unseen_bookie_caution_) return confirmed.error();
     print_error(confirmed.error());
     if (has_unseen_bookie_caution_ || !bookies_->bookies().missing_bookie_guard().is_safe()) {
@@ -174,6 +184,7 @@ class Cleanup {
     handle_signals();
     cleanup::ExecuteSummary summary;
     if (has_plan()) {
+      std::ranges::for_each(notice_lines(notices_.members(approvals_), stage()), print_line);
       summary = execute_removals();
       std::ranges::for_each(dry_run_notes(plan_, approvals_, outcomes_, summary), print_line);
     }
@@ -190,26 +201,44 @@ class Cleanup {
           "Dry run: nothing was changed. With --apply, the removal would be refused, because of the warning above.");
       return kExitIncomplete;
     }
+    if (report_too_many_removals()) return kExitIncomplete;
     const bool is_compaction_refused = bookies_->would_refuse_compaction();
+    const bool would_announce = std::ranges::count(notices_.members(approvals_), plan::NoticeStatus::kToAnnounce,
+                                                   &plan::MemberNotice::status) > 0;
     if (is_compaction_refused) {
       print_line("Dry run: nothing was changed. Not every bookie can be compacted yet.");
-    } else if (summary.removed > 0 || bookies_->should_compact()) {
+    } else if (summary.removed > 0 || would_announce || bookies_->should_compact()) {
       print_line("Dry run: nothing was changed. Add --apply to make these changes.");
     } else {
       print_line("Dry run: nothing was changed.");
     }
     if (summary.skipped_temporarily > 0) print_last_command(kTryAgain, repeat_command(arguments_.yes));
-    return summary.failed > 0 || is_compaction_refused ? kExitIncomplete : static_cast<int>(kClean);
+    return summary.failed > 0 || is_compaction_refused || notices_.has_failed() ? kExitIncomplete
+                                                                                : static_cast<int>(kClean);
   }
 
   // True in a dry run of a plan that has no approval or refusal yet.
   bool previews_whole_plan() const {
     if (arguments_.apply || !arguments_.approve.empty()) return false;
-    return approvals_.approved_among(plan_.removals()).empty();
+    return approvals_.with_waiting({}).approved_among(plan_.removals()).empty();
   }
 
-  int apply(Duration wait) {
+  // If the run would remove more than --max-removals, says so and returns true.
+  bool report_too_many_removals() const {
+    const std::size_t due = approvals_.approved_among(plan_.removals()).size();
+    if (due <= arguments_.max_removals.value_or(due)) return false;
+    print_error(
+        {Errc::kConfig,
+         fmt::format("nothing {} removed, because {} due and --max-removals is {}. Check the plan, "
+                     "and raise --max-removals if they should all go.",
+                     arguments_.apply ? "was" : "would be", counted(due, "subscription is", "subscriptions are"),
+                     arguments_.max_removals.value_or(due))});
+    return true;
+  }
+
+  Result<int> apply(Duration wait) {
     handle_signals();
+    if (const Result<void> logged = notices_.report_due(approvals_, audit_.value()); !logged) return logged.error();
     write_access_.send_delete = std::bind_front(&AdminSession::send_delete, &session_);
     write_access_.audit = &audit_.value();
     write_access_.deletions_per_second = arguments_.rate;
@@ -224,7 +253,12 @@ class Cleanup {
     options_.write = &write_access_;
     cleanup::ExecuteSummary summary;
     if (has_plan()) summary = execute_removals();
+    if (!interrupted && !summary.stopped) {
+      const Result<void> logged = notices_.finish(cluster_.settings().defaults, approvals_, outcomes_, audit_.value());
+      if (!logged) summary.stopped = logged.error();
+    }
     if (summary.removed > 0) wait_for_ledger_deletion(summary.storage, wait);
+    if (interrupted || summary.stopped) print_freed_storage(summary);
     if (report_early_stop(summary)) return kExitIncomplete;
     print_escaped(prevention_advice(plan_, approvals_, outcomes_, settings_));
     BookieOutcome bookies;
@@ -233,8 +267,17 @@ class Cleanup {
     } else if (summary.removed > 0 || summary.failed > 0) {  // A failed removal may have reached some partitions.
       bookies = bookies_->report_after_removal();
     }
+    print_freed_storage(summary);
     print_finishing_command(summary, bookies);
-    return bookies.is_complete && summary.failed == 0 ? static_cast<int>(kClean) : kExitIncomplete;
+    const bool is_complete = bookies.is_complete && summary.failed == 0 && !notices_.has_failed();
+    return is_complete ? static_cast<int>(kClean) : kExitIncomplete;
+  }
+
+  void print_freed_storage(const cleanup::ExecuteSummary& summary) const {
+    if (summary.removed == 0) return;
+    std::ranges::for_each(freed_storage_lines(summary.storage.predicted(), summary.storage.freed(), confirmed_frees_,
+                                              /*has_exact_sizes=*/arguments_.verbose),
+                          print_line);
   }
 
   // The last line is the one command that finishes everything. It needs the plan as long as a removal is left.
@@ -246,7 +289,7 @@ class Cleanup {
     const bool may_repeat_yes = arguments_.yes && !is_compaction_refused;
     if (has_unanswered_question || summary.with_unseen_caution > 0) {
       print_last_command(kDecideAndRun, repeat_command(/*with_yes=*/false));
-    } else if (summary.failed > 0) {
+    } else if (summary.failed > 0 || notices_.has_failed()) {
       print_last_command(kFixAndRun, repeat_command(may_repeat_yes));
     } else if (summary.skipped_temporarily > 0) {
       print_last_command(kTryAgain, repeat_command(may_repeat_yes));
@@ -289,13 +332,17 @@ class Cleanup {
       shown = removal;
       return bookies_->check(removal);
     };
+    const auto describe_notices = [this](const plan::Approvals& answers) {
+      return notice_lines(notices_.members(answers), RemovalStage::kConfirmation);
+    };
     Preview preview(plan_, cluster_, options_);
-    const Result<plan::Approvals> confirmed =
-        review_and_confirm(file_, approvals_, preview, questions,
-                           {check_for_confirmation, std::bind_front(&BookieSteps::predict_removal, &*bookies_)}, risks_,
-                           std::bind_front(&KeepSteps::store_from_prompt, &keeps_));
+    const Result<plan::Approvals> confirmed = review_and_confirm(
+        file_, approvals_, preview, questions,
+        {check_for_confirmation, std::bind_front(&BookieSteps::predict_removal, &*bookies_), describe_notices}, risks_,
+        std::bind_front(&KeepSteps::store_from_prompt, &keeps_));
     if (!confirmed) return confirmed.error();
     approvals_ = *confirmed;
+    confirmed_frees_ = shown.frees;
     const cleanup::BookieCautions confirmed_cautions = bookies_->cautions(shown);
     const Result<std::string> text = bookies_->check(shown);
     if (!text) return text.error();
@@ -371,14 +418,14 @@ class Cleanup {
   // Checks or removes the plan's subscriptions, records `outcomes_`, and prints them.
   cleanup::ExecuteSummary execute_removals() {
     plan::Removals removals = plan_.removals();
-    const std::size_t total = removals.size();
-    const std::size_t declined = std::erase_if(removals, [&](const auto* one) { return approvals_.is_declined(*one); });
+    std::erase_if(removals,
+                  [&](const auto* one) { return approvals_.is_declined(*one) || approvals_.is_waiting(*one); });
     cleanup::ExecuteSummary summary = execute_with_progress(removals);
     // A confirmation has already shown the groups.
     if (!arguments_.apply || arguments_.yes)
       print_escaped(approved_groups_table(plan_, approvals_, outcomes_, stage(), terminal_options().width));
     for (const std::string& risk : risks_.new_lines(outcomes_)) print_line("Risk: " + risk);
-    print_line(outcome_totals(summary, total, declined, stage()));
+    print_line(outcome_totals(summary, plan_, approvals_, stage()));
     return summary;
   }
 
@@ -409,7 +456,6 @@ class Cleanup {
       if (left.count() <= 0 || !sleep_for(std::min(pause, left))) break;
       show_progress_line(fmt::format("Waiting up to {} for the brokers to delete the ledgers", format_duration(wait)));
     }
-    std::ranges::for_each(freed_storage_lines(storage, /*has_exact_sizes=*/arguments_.verbose), print_line);
   }
 
   const CleanupArguments& arguments_;
@@ -425,7 +471,9 @@ class Cleanup {
   cleanup::WriteAccess write_access_;  // `options_` points to it only after the confirmation
   cleanup::CompactionContext context_;
   ShownRisks risks_;
-  std::optional<BookieSteps> bookies_;  // set by find_bookies()
+  NoticeSteps notices_;
+  std::optional<model::FreedStorage> confirmed_frees_;  // what the confirmation has predicted
+  std::optional<BookieSteps> bookies_;                  // set by find_bookies()
   bool has_unseen_bookie_caution_ = false;
   KeepSteps keeps_{session_, std::bind_front(&Cleanup::open_audit_log, this)};
   Outcomes outcomes_;  // of the approved removals, or of all if previews_whole_plan()
@@ -443,6 +491,10 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
   if (!wait) return wait.error().at("--wait");
   const auto max_age = parse_duration(arguments.max_age);
   if (!max_age) return max_age.error().at("--max-age");
+  const Result<Duration> notice = arguments.notice.empty() ? Duration{0} : parse_duration(arguments.notice);
+  if (!notice) return notice.error().at("--notice");
+  if (!arguments.notice.empty() && (*notice <= Duration{0} || *notice > std::chrono::years{100}))
+    return Error{Errc::kConfig, "--notice: must be positive, and at most 100 years. Omit --notice to remove at once."};
   const Result<model::Selection> selection = parse_selection_for_removal(arguments.selection);
   if (!selection) return selection.error();
   const auto file = arguments.plan.empty() ? Result<PlanFile>() : PlanFile::load(arguments.plan, *selection);
@@ -462,7 +514,7 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
   Result<RuleWatcher> rules = RuleWatcher::create(*settings, *file);
   if (!rules) return rules.error();
   print_escaped(given.text);
-  Cleanup run(arguments, *settings, *file, approvals, **session, *rules);
+  Cleanup run(arguments, *settings, *file, approvals, **session, *rules, *notice);
   if (const Result<void> stored = run.store_keeps(*keeps); !stored) return stored.error();
   Result<int> status = static_cast<int>(kClean);
   // The plan's age does not matter to a run that has --keep, and nothing that is approved or to be compacted.

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -15,7 +16,6 @@
 #include "base/text/abbreviated_list.h"
 #include "base/units.h"
 #include "cleanup/apply/executor.h"
-#include "cleanup/apply/storage_meter.h"
 #include "detector/compaction/removal_outcome.h"
 #include "model/freed_storage.h"
 #include "model/names.h"
@@ -73,9 +73,9 @@ report::TableRow approved_group_row(const plan::PlannedGroup& group, const plan:
 }
 
 // Sums up a dry run in one line.
-std::string approval_text(const plan::RemovalTotals& approved, const plan::RemovalTotals& waiting,
-                          std::size_t declined) {
-  auto text = fmt::format("Approved: {}, freeing {}.", counted(approved.subscriptions, "subscription"),
+std::string approval_text(std::string_view label, const plan::RemovalTotals& approved,
+                          const plan::RemovalTotals& waiting, std::size_t declined) {
+  auto text = fmt::format("{}: {}, freeing {}.", label, counted(approved.subscriptions, "subscription"),
                           to_text(approved.frees));
   if (waiting.subscriptions > 0) {
     text += " Waiting for approval: " + counted(waiting.subscriptions, "subscription");
@@ -122,11 +122,17 @@ std::string outcome_line(const plan::PlannedRemoval& removal, const cleanup::Out
   return text;
 }
 
-std::string outcome_totals(const cleanup::ExecuteSummary& summary, std::size_t total, std::size_t declined,
-                           RemovalStage stage) {
-  const std::size_t unapproved = summary.waiting.subscriptions + declined;
-  return fmt::format("{} of {} {}{}, {} skipped, {} already gone, {} failed", summary.removed, total,
+std::string outcome_totals(const cleanup::ExecuteSummary& summary, const plan::Plan& plan,
+                           const plan::Approvals& approvals, RemovalStage stage) {
+  std::size_t unapproved = summary.waiting.subscriptions;
+  std::size_t not_due = 0;
+  for (const plan::PlannedRemoval* member : plan.removals()) {
+    if (approvals.is_declined(*member)) ++unapproved;
+    if (approvals.is_waiting(*member)) ++not_due;
+  }
+  return fmt::format("{} of {} {}{}{}, {} skipped, {} already gone, {} failed", summary.removed, plan.removals().size(),
                      stage == RemovalStage::kApplied ? "removed" : "to be removed",
+                     not_due > 0 ? fmt::format(", {} not due", not_due) : "",
                      unapproved > 0 ? fmt::format(", {} not approved", unapproved) : "", summary.skipped, summary.gone,
                      summary.failed);
 }
@@ -145,7 +151,9 @@ std::vector<std::string> dry_run_notes(const plan::Plan& plan, const plan::Appro
   }
   const auto is_declined = [&](const plan::PlannedRemoval* member) { return approvals.is_declined(*member); };
   const auto kept = static_cast<std::size_t>(std::ranges::count_if(plan.removals(), is_declined));
-  std::vector<std::string> lines{approval_text({approved, summary.storage.predicted()}, summary.waiting, kept)};
+  const auto is_waiting = [&](const plan::PlannedRemoval* member) { return approvals.is_waiting(*member); };
+  const std::string_view label = std::ranges::any_of(plan.removals(), is_waiting) ? "Approved and due" : "Approved";
+  std::vector<std::string> lines{approval_text(label, {approved, summary.storage.predicted()}, summary.waiting, kept)};
   if (awaits_first_approval) {
     lines.emplace_back(
         "To approve a group, set `approved: true` in the plan, pass --approve GLOB, or use --apply on a terminal.");
@@ -183,27 +191,28 @@ std::vector<std::string> prediction_lines(const Outcomes& outcomes, const detect
   return lines;
 }
 
-std::vector<std::string> freed_storage_lines(const cleanup::StorageMeter& storage, bool has_exact_sizes) {
-  model::FreedStorage predicted = storage.predicted();
-  const std::int64_t after_rollover_bytes = std::exchange(predicted.after_rollover_bytes, 0);
-  const model::FreedStorage freed = storage.freed();
-  const bool is_as_predicted = freed.bytes == predicted.bytes && freed.known && predicted.known;
-  std::vector<std::string> lines;
-  if (freed.bytes < predicted.bytes) {
-    lines.push_back(fmt::format(
+std::vector<std::string> freed_storage_lines(const model::FreedStorage& predicted, const model::FreedStorage& freed,
+                                             const std::optional<model::FreedStorage>& confirmed,
+                                             bool has_exact_sizes) {
+  model::FreedStorage shown = confirmed.value_or(predicted);
+  shown.after_rollover_bytes = 0;
+  const bool is_as_predicted = freed.known && to_text(freed) == to_text(shown);
+  std::string line;
+  if (!is_as_predicted && freed.bytes < predicted.bytes) {
+    line = fmt::format(
         "Freed {} of the predicted {} so far. More can follow within minutes, and needs a later compaction.",
-        to_text(freed), to_text(predicted)));
+        to_text(freed), to_text(shown));
   } else if (!is_as_predicted) {
-    lines.push_back(fmt::format("Freed {}; the prediction was {}.", to_text(freed), to_text(predicted)));
-  } else if (freed.bytes > 0 || after_rollover_bytes == 0) {
-    lines.push_back(fmt::format("Freed {}, as predicted.", to_text(freed)));
+    line = fmt::format("Freed {}; the prediction was {}.", to_text(freed), to_text(shown));
+  } else if (freed.bytes > 0 || predicted.after_rollover_bytes == 0) {
+    line = fmt::format("Freed {}, as predicted.", to_text(freed));
   }
-  if (after_rollover_bytes > 0) {
-    lines.push_back(fmt::format("The next ledger rollover frees {}{}, by default within four hours.",
-                                lines.empty() ? "" : "another ", format_bytes(after_rollover_bytes)));
+  if (predicted.after_rollover_bytes > 0) {
+    line += fmt::format("{}The next ledger rollover frees {}{}, by default within four hours.", line.empty() ? "" : " ",
+                        line.empty() ? "" : "another ", format_bytes(predicted.after_rollover_bytes));
   }
-  if (has_exact_sizes) lines.push_back(fmt::format("In bytes: {} predicted, {} freed.", predicted.bytes, freed.bytes));
-  return lines;
+  if (!has_exact_sizes) return {line};
+  return {fmt::format("In bytes: {} predicted, {} freed.", predicted.bytes, freed.bytes), line};
 }
 
 std::string abbreviated_name_list(const std::set<std::string_view>& names, std::size_t max_names) {

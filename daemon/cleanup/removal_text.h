@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -11,8 +12,8 @@
 #include <vector>
 
 #include "cleanup/apply/executor.h"
-#include "cleanup/apply/storage_meter.h"
 #include "detector/compaction/removal_outcome.h"
+#include "model/freed_storage.h"
 #include "plan/approvals.h"
 
 namespace tidemark::daemon {
@@ -34,10 +35,9 @@ std::string approved_groups_table(const plan::Plan& plan, const plan::Approvals&
 // Describes one subscription, as in "skipped persistent://acme/shop/orders [export]: 1 consumer is connected".
 std::string outcome_line(const plan::PlannedRemoval& removal, const cleanup::Outcome& outcome, RemovalStage stage);
 
-// Counts the outcomes, as in "3 of 4 removed, 1 skipped, 0 already gone, 0 failed". The `declined` subscriptions were
-// not checked.
-std::string outcome_totals(const cleanup::ExecuteSummary& summary, std::size_t total, std::size_t declined,
-                           RemovalStage stage);
+// Counts the outcomes, as in "3 of 4 removed, 1 skipped, 0 already gone, 0 failed".
+std::string outcome_totals(const cleanup::ExecuteSummary& summary, const plan::Plan& plan,
+                           const plan::Approvals& approvals, RemovalStage stage);
 
 // Says what is approved, and how a real run could differ from the dry run. `outcomes` has unapproved subscriptions only
 // if the plan has no approval or refusal yet.
@@ -49,8 +49,10 @@ std::vector<std::string> dry_run_notes(const plan::Plan& plan, const plan::Appro
 std::vector<std::string> prediction_lines(const Outcomes& outcomes, const detector::RemovalOutcome& disks,
                                           RemovalStage stage);
 
-// Compares what the brokers have deleted with the prediction. `has_exact_sizes` adds both in bytes.
-std::vector<std::string> freed_storage_lines(const cleanup::StorageMeter& storage, bool has_exact_sizes);
+// Compares what the brokers have deleted with the prediction, as both are printed. The comparison is the last line.
+// `confirmed` is what a confirmation has predicted. `has_exact_sizes` adds the sizes in bytes.
+std::vector<std::string> freed_storage_lines(const model::FreedStorage& predicted, const model::FreedStorage& freed,
+                                             const std::optional<model::FreedStorage>& confirmed, bool has_exact_sizes);
 
 // Joins the first `max_names` names, and counts the others.
 std::string abbreviated_name_list(const std::set<std::string_view>& names, std::size_t max_names = 3);

@@ -123,12 +123,12 @@ plan::Removals parse_keep_answer(const PlannedGroup& group, const std::vector<st
 class Review {
  public:
   Review(const PlanFile& file, plan::Approvals given, Preview& preview, PromptMode questions,
-         const BookieCallbacks& bookies, ShownRisks& risks, const StoreKeeps& store_keeps)
+         const ReviewCallbacks& callbacks, ShownRisks& risks, const StoreKeeps& store_keeps)
       : file_(file),
         plan_(file.plan()),
         approvals_(std::move(given)),
         preview_(preview),
-        bookies_(bookies),
+        callbacks_(callbacks),
         risks_(risks),
         store_keeps_(store_keeps),
         asks_about_groups_(questions == PromptMode::kEachGroup) {}
@@ -189,11 +189,11 @@ class Review {
     });
   }
 
-  // Predicts the cleanup's effects on the group's topics, if the user gave this answer.
+  // Predicts the cleanup's effects on the group's topics, if the user gave this answer and every notice was due.
   Result<Preview::Effects> effects_if(const PlannedGroup& group, Answer answer) {
     std::set<std::string_view> topics;
     for (const PlannedRemoval& member : group.members) topics.insert(member.topic);
-    return preview_.predict_approved_removals(approvals_.with(group.removals(), answer), topics);
+    return preview_.predict_approved_removals(approvals_.with(group.removals(), answer).with_waiting({}), topics);
   }
 
   // Prints a subscription group's details. `without` is the dry run's result if the group is not approved, and `with`
@@ -254,7 +254,7 @@ class Review {
     if (!effects) return effects.error();
     if (effects->removed.subscriptions > 0)
       print_dialog_text(
-          outcome_sentence("The groups approved so far", bookies_.predict_removal(effects->removed.frees)));
+          outcome_sentence("The groups approved so far", callbacks_.predict_removal(effects->removed.frees)));
     return {};
   }
 
@@ -342,20 +342,22 @@ class Review {
     const auto effects = preview_.predict_approved_removals(approvals_);
     if (!effects) return effects.error();
     std::cerr << "\n";
+    const std::vector<std::string> notices = callbacks_.describe_notices(approvals_);
+    for (const std::string& line : notices) print_dialog_text(line);
     print_approved_removals(effects->outcomes);
     const auto count = static_cast<std::size_t>(std::ranges::count_if(effects->outcomes, [](const auto& entry) {
       return counts_as_removed(entry.second, RemovalStage::kConfirmation);
     }));
-    const auto bookies = bookies_.check({count, effects->removed.frees});
+    const auto bookies = callbacks_.check({count, effects->removed.frees});
     if (!bookies) return bookies.error();
     std::cerr << *bookies;
     if (!effects->outcomes.empty()) {
       for (const std::string& line : prediction_lines(
-               effects->outcomes, bookies_.predict_removal(effects->removed.frees), RemovalStage::kConfirmation))
+               effects->outcomes, callbacks_.predict_removal(effects->removed.frees), RemovalStage::kConfirmation))
         print_dialog_text(line);
       print_dialog_text(fmt::format("Remove {} and free {}? Unread messages cannot be recovered.",
                                     counted(count, "subscription"), to_text(effects->removed.frees)));
-    } else if (bookies->empty()) {
+    } else if (bookies->empty() && notices.empty()) {
       return Step::kNext;  // There is nothing to confirm.
     }
     auto answer =
@@ -373,7 +375,7 @@ class Review {
   const plan::Plan& plan_;
   plan::Approvals approvals_;
   Preview& preview_;
-  const BookieCallbacks& bookies_;
+  const ReviewCallbacks& callbacks_;
   ShownRisks& risks_;
   const StoreKeeps& store_keeps_;
   bool has_explained_keep_ = false;
@@ -394,9 +396,9 @@ bool confirm_without_daemon(const std::string& risk) {
 }
 
 Result<plan::Approvals> review_and_confirm(const PlanFile& file, const plan::Approvals& given, Preview& preview,
-                                           PromptMode questions, const BookieCallbacks& bookies, ShownRisks& risks,
+                                           PromptMode questions, const ReviewCallbacks& callbacks, ShownRisks& risks,
                                            const StoreKeeps& store_keeps) {
-  return Review(file, given, preview, questions, bookies, risks, store_keeps).run();
+  return Review(file, given, preview, questions, callbacks, risks, store_keeps).run();
 }
 
 }  // namespace tidemark::daemon

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 #include "daemon/cleanup/plan_file.h"
@@ -15,12 +16,14 @@ namespace tidemark::daemon {
 // Whether review_and_confirm() asks about each group, or only for the final confirmation.
 enum class PromptMode : std::uint8_t { kEachGroup, kOnlyConfirmation };
 
-// What the review needs to know of the bookies.
-struct BookieCallbacks {
+// What the review needs to know of the bookies and the notices.
+struct ReviewCallbacks {
   // Describes how the approved removals and a compaction affect the bookies, in lines ready to print. If it returns an
   // error, nothing is removed.
   std::function<Result<std::string>(const plan::RemovalTotals& removal)> check;
   std::function<detector::RemovalOutcome(const model::FreedStorage& freed)> predict_removal;
+  // Returns lines, not escaped, on what is announced, what waits and what is due.
+  std::function<std::vector<std::string>(const plan::Approvals& approvals)> describe_notices;
 };
 
 // Stores the keeps of the answer `keep`. An error ends the review.
@@ -30,7 +33,7 @@ using StoreKeeps = std::function<Result<void>(const plan::Removals& members)>;
 // confirmed approvals, or kConfig if the user does not confirm. With kEachGroup, first asks about each group that has
 // no answer in `given`. The answer `keep` calls `store_keeps`. Adds the risks that the user has accepted to `risks`.
 Result<plan::Approvals> review_and_confirm(const PlanFile& file, const plan::Approvals& given, Preview& preview,
-                                           PromptMode questions, const BookieCallbacks& bookies, ShownRisks& risks,
+                                           PromptMode questions, const ReviewCallbacks& callbacks, ShownRisks& risks,
                                            const StoreKeeps& store_keeps);
 
 // Shows a warning that was not known at the confirmation, and returns true if the user still wants to remove the

@@ -148,6 +148,10 @@ cleanup::Reply AdminSession::send_delete(cleanup::Permit /*permit*/, const std::
   return reply;
 }
 
+cleanup::Reply AdminSession::delete_property(const std::string& path) {
+  return wait_for(fetch_from_any_broker(http::Method::kDelete, path));
+}
+
 cleanup::Reply AdminSession::send_put(const std::string& path, const std::string& json) {
   return wait_for(fetch_from_any_broker(http::Method::kPut, path, json));
 }
@@ -224,6 +228,7 @@ boost::asio::awaitable<cleanup::Reply> AdminSession::fetch(http::Method method, 
   }
   reply.status = head->status;
   reply.message_headers = head->extension_headers;
+  reply.date_ms = head->date;
   if (!reply.ok()) reply.error = fetcher_->status_error(request, *head, method);
   reply.is_not_found_by_pulsar = reply.status == 404 && is_pulsar_error_body(head->reason);
   reply.is_refused_for_consumers =

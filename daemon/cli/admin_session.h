@@ -39,6 +39,8 @@ class AdminSession final : public cleanup::BookieApi {
   cleanup::Reply send_delete(cleanup::Permit permit, const std::string& path, std::function<bool()> may_send);
   // Sends a PUT request with a JSON body to the cluster, once.
   cleanup::Reply send_put(const std::string& path, const std::string& json);
+  // Deletes a namespace property, once. That needs no Permit, because it removes no data.
+  cleanup::Reply delete_property(const std::string& path);
   // Concurrently sends the requests that check whether a plan's subscriptions are safe to remove. Shows the progress if
   // stderr is a terminal. Returns the errors, keyed by topic or namespace.
   std::map<std::string, Error> run_lookups(const std::vector<cleanup::Lookup>& lookups);

@@ -28,6 +28,7 @@ struct Reply {
   int status = 0;  // 0 if there was no response
   std::string body;
   std::string message_headers;  // the X-Pulsar-* headers, which hold a message's metadata
+  OptionalTime date_ms;         // the server's clock, rounded down to a second
   // Describes the failure unless ok(). The code is kCancelled if the client has stopped sending requests to this
   // server.
   Error error;

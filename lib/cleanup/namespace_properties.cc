@@ -22,7 +22,7 @@ Result<std::string> properties_json(const NamespaceProperties& properties, std::
   if (policies_bytes + json.size() <= kMaxPoliciesBytes) return json;
   return Error{Errc::kTooLarge,
                fmt::format("the namespace's policies would exceed {} KB. Remove properties that are no longer needed, "
-                           "or replace many keeps with one glob",
+                           "replace many keeps with one glob, or approve whole groups",
                            kMaxPoliciesBytes / 1000)};
 }
 
@@ -32,7 +32,10 @@ bool may_succeed_later(const Reply& reply) { return equals_any(reply.status, {0,
 }  // namespace
 
 Result<std::optional<NamespacePolicies>> read_namespace_policies(AdminApi& api, const std::string& ns) {
-  const Reply reply = api.get(pulsar::policies_path(ns));
+  return to_namespace_policies(ns, api.get(pulsar::policies_path(ns)));
+}
+
+Result<std::optional<NamespacePolicies>> to_namespace_policies(const std::string& ns, const Reply& reply) {
   if (reply.is_not_found_by_pulsar || (plan::is_three_part_namespace(ns) && equals_any(reply.status, {404, 412})))
     return std::optional<NamespacePolicies>();
   if (!reply.ok()) return reply.error;

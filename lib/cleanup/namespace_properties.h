@@ -22,6 +22,8 @@ struct NamespacePolicies {
 
 // Returns nullopt if the namespace does not exist.
 Result<std::optional<NamespacePolicies>> read_namespace_policies(AdminApi& api, const std::string& ns);
+// The same for a reply that the caller has requested.
+Result<std::optional<NamespacePolicies>> to_namespace_policies(const std::string& ns, const Reply& reply);
 
 using NamespaceProperties = std::map<std::string, std::string>;
 // Sends one PUT request.

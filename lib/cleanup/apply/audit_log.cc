@@ -138,6 +138,22 @@ Result<void> AuditLog::write_keep(const KeepResult& keep) {
   return end_entry(json);
 }
 
+Result<void> AuditLog::write_notice(const NoticeEntry& entry) {
+  formats::JsonWriter json;
+  begin_entry(json, entry.event);
+  json.member("namespace", entry.property.ns);
+  json.member("property", entry.property.key);
+  if (entry.member != nullptr) {
+    json.member("topic", entry.member->topic);
+    json.member("subscription", entry.member->subscription);
+    json.member("owner", formats::or_null(entry.member->owner));
+  }
+  if (entry.subscriptions > 0) json.member("subscriptions", static_cast<std::int64_t>(entry.subscriptions));
+  if (entry.due_ms) json.member("due", format_iso8601(*entry.due_ms));
+  if (!entry.reason.empty()) json.member("reason", entry.reason);
+  return end_entry(json);
+}
+
 Result<void> AuditLog::write_full_disk(std::string_view bookie, OptionalTime started_ms) {
   formats::JsonWriter json;
   begin_entry(json, kFullDiskEvent);

@@ -38,6 +38,16 @@ using BookieRecords = std::map<std::string, BookieRecord>;  // by "host:port"
 // each plan has its own log. Ignores missing files and damaged lines. Returns kIo if a file is unreadable.
 Result<BookieRecords> read_bookie_records(const std::string& path);
 
+// An entry about a removal notice.
+struct NoticeEntry {
+  std::string_view event;
+  model::NoticeProperty property;
+  const plan::PlannedRemoval* member = nullptr;  // null if the entry is about the whole notice
+  std::size_t subscriptions = 0;                 // the members that such an entry stands for
+  OptionalTime due_ms = {};
+  std::string reason = {};
+};
+
 // An append-only file with one JSON object per line. Removals are never read back: a repeated run gets the state of
 // each subscription from the brokers. Errors are kIo and name the file. Not thread-safe.
 class AuditLog {
@@ -52,6 +62,7 @@ class AuditLog {
   Result<void> write(std::string_view event, std::string_view bookie, std::string_view request);
   // Records that a keep was stored, or why it was not.
   Result<void> write_keep(const KeepResult& keep);
+  Result<void> write_notice(const NoticeEntry& entry);
   // Records that a bookie's disk is full. Later runs get this entry from read_bookie_records().
   Result<void> write_full_disk(std::string_view bookie, OptionalTime started_ms);
   // Records the disk space that a bookie uses outside its entry logs. Later runs get it from read_bookie_records().

@@ -16,7 +16,6 @@ RELOAD_SUCCESS = "tidemark_config_reload_success"
 SILENCE = "silences:\n  - {subscription: gone, reason: yearly audit}\n"
 
 
-
 def is_silenced(daemon):
     return "yearly audit" in daemon.get("/api/v1/cursors")[1]
 

@@ -1,0 +1,104 @@
+#include "cleanup/notice_store.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/lookup.h"
+#include "base/result.h"
+#include "base/time.h"
+#include "base/url.h"
+#include "cleanup/admin_api.h"
+#include "cleanup/namespace_properties.h"
+#include "model/namespace_view.h"
+#include "model/notices.h"
+#include "plan/notice_schedule.h"
+#include "pulsar/paths.h"
+
+namespace tidemark::cleanup {
+namespace {
+
+using NoticeChanges = std::vector<const plan::NoticeChange*>;
+using NoticeErrors = std::map<model::NoticeProperty, Error>;
+
+void add_notice_policies(const std::string& ns, const Reply& reply, NoticePolicies& read) {
+  Result<std::optional<NamespacePolicies>> policies = to_namespace_policies(ns, reply);
+  if (!policies) {
+    read.errors.emplace(ns, policies.error());
+    return;
+  }
+  std::optional<NamespacePolicies>& found = *policies;
+  if (!found) return;
+  if (model::notice_key_prefix(read.snapshot, found->view).empty()) {
+    read.errors.emplace(ns, Error{Errc::kConfig,
+                                  "the namespace has several clusters, and these credentials cannot read which one "
+                                  "this is. Use a super-user's credentials"});
+    return;
+  }
+  read.snapshot.namespaces[ns] = std::move(found->view);
+  // A wrong local clock must not shorten a notice.
+  if (reply.date_ms) read.snapshot.at_ms = std::clamp(SystemClock{}.now(), *reply.date_ms, *reply.date_ms + 999);
+}
+
+void write_notices(AdminApi& api, const Put& put, const NoticeChanges& changes, NoticeErrors& errors) {
+  NamespaceProperties stored;  // according to the latest policies
+  const auto missing = [&](const model::NamespaceView& ns) {
+    stored = ns.properties;
+    NamespaceProperties wanted;
+    for (const plan::NoticeChange* change : changes) {
+      if (value_or_default(stored, change->property.key) == change->before)
+        wanted[change->property.key] = change->after;
+    }
+    return wanted;
+  };
+  const Result<NamespaceProperties> set = set_namespace_properties(api, put, changes.front()->property.ns, missing);
+  const Error overtaken{Errc::kHttpStatus, "another cleanup has just changed the notice"};
+  for (const plan::NoticeChange* change : changes) {
+    if (value_or_default(stored, change->property.key) != change->after)
+      errors.emplace(change->property, set ? overtaken : set.error());
+  }
+}
+
+}  // namespace
+
+NoticePolicies read_notice_policies(AdminApi& api, const model::BrokerDefaults& defaults,
+                                    const std::set<std::string>& namespaces) {
+  constexpr std::size_t kMaxAtOnce = 16;
+  NoticePolicies read;
+  read.snapshot.defaults = defaults;
+  read.snapshot.at_ms = SystemClock{}.now();
+  const std::vector<std::string> names(namespaces.begin(), namespaces.end());
+  for (std::size_t start = 0; start < names.size(); start += kMaxAtOnce) {
+    std::vector<std::string> paths;
+    for (std::size_t i = start; i < std::min(names.size(), start + kMaxAtOnce); ++i)
+      paths.push_back(pulsar::policies_path(names[i]));
+    const std::vector<Reply> replies = api.get_all(paths);
+    for (std::size_t i = 0; i < replies.size(); ++i) add_notice_policies(names[start + i], replies[i], read);
+  }
+  return read;
+}
+
+NoticeErrors change_notices(AdminApi& api, const Put& put, const DeleteProperty& remove,
+                            const std::vector<plan::NoticeChange>& changes) {
+  NoticeErrors errors;
+  std::map<std::string, NoticeChanges> to_write;  // by namespace
+  // Delete first, so that finished notices do not count against the size of the policies.
+  for (const plan::NoticeChange& change : changes) {
+    const model::NoticeProperty& property = change.property;
+    if (!change.after.empty()) {
+      to_write[property.ns].push_back(&change);
+      continue;
+    }
+    const Reply reply = remove(pulsar::policies_path(property.ns) + "/property/" + urls::percent_encode(property.key));
+    if (!reply.ok()) errors.emplace(property, reply.error);
+  }
+  for (const auto& [ns, of_namespace] : to_write) write_notices(api, put, of_namespace, errors);
+  return errors;
+}
+
+}  // namespace tidemark::cleanup
