@@ -170,23 +170,23 @@ void add_removed_partition(const model::RemovedCursor& partition, model::Removed
   merged.seen_ms = later_of(merged.seen_ms, partition.seen_ms);
 }
 
-std::vector<model::RemovedCursor> Evaluation::find_removed(std::string_view topic, std::string_view name) const {
-  const auto matches = [&](const model::RemovedCursor& one) {
-    return one.cursor == name &&
-           (topic.empty() || model::without_partition(one.topic) == model::without_partition(topic));
+std::vector<model::RemovedCursor> Evaluation::find_removed(
+    const std::function<bool(const model::RemovedCursor&)>& matches) const {
+  std::map<std::pair<std::string_view, std::string_view>, model::RemovedCursor> by_topic_and_name;
+  const auto entry_for = [&](const model::RemovedCursor& one) -> model::RemovedCursor& {
+    return by_topic_and_name[{model::without_partition(one.topic), one.cursor}];
   };
-  std::map<std::string_view, model::RemovedCursor> by_topic;
   for (const model::RemovedCursor& one : removed) {
-    if (matches(one)) add_removed_partition(one, by_topic[model::without_partition(one.topic)]);
+    if (matches(one)) add_removed_partition(one, entry_for(one));
   }
   if (removed_subscriptions) {
     for (const model::RemovedCursor& one : *removed_subscriptions) {
-      if (matches(one) && one.removed_ms >= by_topic[one.topic].removed_ms) by_topic[one.topic] = one;
+      if (matches(one) && one.removed_ms >= entry_for(one).removed_ms) entry_for(one) = one;
     }
   }
   std::vector<model::RemovedCursor> found;
-  found.reserve(by_topic.size());
-  for (auto& [parent, one] : by_topic) found.push_back(std::move(one));
+  found.reserve(by_topic_and_name.size());
+  for (auto& [key, one] : by_topic_and_name) found.push_back(std::move(one));
   std::ranges::stable_sort(found, std::greater{}, &model::RemovedCursor::removed_ms);
   return found;
 }

@@ -68,10 +68,9 @@ class Evaluation : public model::Measurements {
   // Returns a subscription merged over all partitions, or only its cursor on one partition if `topic` names a
   // partition. If the subscription is not found, returns the error from not_found().
   Result<Subscription> find_subscription(std::string_view topic, std::string_view name) const;
-  // Returns what is remembered about deleted subscriptions with this name: one entry for each topic, merged over its
-  // partitions, the latest removal first. `topic` may name a partition, or be empty for all topics. Call it for a
-  // subscription that does not exist, because one that was created again is returned too.
-  std::vector<model::RemovedCursor> find_removed(std::string_view topic, std::string_view name) const;
+  // Returns the entries of `removed` and `removed_subscriptions` that `matches` selects, as one entry for each
+  // subscription and without a partition, the latest removal first. A subscription may have been created again since.
+  std::vector<model::RemovedCursor> find_removed(const std::function<bool(const model::RemovedCursor&)>& matches) const;
   // Builds the error for a failed search for `object` in `topic` (in all topics if `topic` is empty). If the topics
   // were readable, returns Errc::kConfig with the message `not_found_message`. Otherwise returns Errc::kNetwork with a
   // message that the object may still exist.
