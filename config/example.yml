@@ -112,6 +112,7 @@ detect:
   # Replaces abandoned_after where the regular expressions match the whole names. The first match wins.
   overrides:
     - {namespace: 'billing/.*', topic: '.*/invoices', subscription: 'monthly-.*', abandoned_after: 35d}
+    - {cluster: green, abandoned_after: 14d}
   # Time without progress after which a cursor is stuck. Keep it longer than a redeployment takes.
   stuck_after: 30m
   # Time without progress after which an internal cursor, such as a system topic's, is stalled.
@@ -153,6 +154,8 @@ silences:
     reason: read once a year by the auditors
   # A group's name as the scan prints it. This covers the pods' subscriptions, but not replay-admin.
   - group: 'replay-*'
+    # Limits the silence to the cluster with this name.
+    cluster: blue
     reason: kept until the migration ends
   # Mutes one rule or cursor state instead, and keeps nothing.
   - subscription: reindex

@@ -7,6 +7,7 @@
 #include <cstdlib>
 
 #include "base/units.h"
+#include "config/cluster_rules.h"
 #include "monitor/from_settings.h"
 
 namespace tidemark::daemon {
@@ -85,6 +86,7 @@ Result<void> RuleWatcher::refresh() {
   find_sources();
   if (Result<void> read = reread_own_files(); !read) return read;
   ClusterSettings merged = sources_.add_rules_to(own_);
+  merged.all = config::with_rules_for_cluster(std::move(merged.all), merged.cluster.name);
   detector::Thresholds thresholds = monitor::thresholds_from_settings(merged.all);
   Result<detector::OriginPatterns> origins = detector::OriginPatterns::compile(thresholds.origins);
   if (!origins) return origins.error();

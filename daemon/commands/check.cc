@@ -285,7 +285,8 @@ Result<int> check_cluster(const config::Settings& settings, const config::Cluste
   print_prometheus_check(*running, result, failures);
   if (lists_endpoints) {
     print_first_denial(result, check.observer);
-    for (const std::string& warning : unmatched_selector_warnings(settings, *result.snapshot, *result.evaluation))
+    for (const std::string& warning :
+         unmatched_selector_warnings(settings, cluster.name, *result.snapshot, *result.evaluation))
       std::cout << "  warning: " << report::escape_unprintable(warning) << "\n";
     for (const std::string& warning : model::keep_warnings(*result.snapshot))
       std::cout << "  warning: " << report::escape_unprintable(warning) << "\n";

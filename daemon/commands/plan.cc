@@ -18,6 +18,7 @@
 #include "base/tokens.h"
 #include "base/units.h"
 #include "cleanup/function_registry.h"
+#include "config/cluster_rules.h"
 #include "config/rule_list.h"
 #include "daemon/cli/admin_session.h"
 #include "daemon/cli/options.h"
@@ -315,7 +316,6 @@ int run(const PlanArguments& command) {
     sources.emplace(std::move(*found));
   }
   const config::Settings& settings = sources ? sources->settings().all : given->all;
-  options->overrides = settings.detect.overrides;
   auto input = sources ? scan_cluster(*sources, filter) : replay_recording(command, settings, filter);
   if (!input) return recorded ? report_replay_error(input.error()) : fail(input.error());
   if (!input->snapshot->untracked.is_empty()) {
@@ -324,17 +324,21 @@ int run(const PlanArguments& command) {
                       "memory.max_bytes=SIZE, or select fewer topics with --tenant or --namespace"});
   }
 
+  const std::string& cluster_name = recorded ? input->snapshot->cluster : given->cluster.name;
+  const config::Settings rules = config::with_rules_for_cluster(settings, cluster_name);
+  options->overrides = rules.detect.overrides;
   const auto status = [&]() -> int {
     return input->has_failed_reads || !input->failed_checks.empty() ? kPartial : kClean;
   };
   if (const auto& note = input->snapshot->selection_note; !note.empty()) print_note(note);
   // One topic does not show whether a silence matches elsewhere in its namespace.
   if (filter.only_topics.empty()) {
-    for (const std::string& warning : unmatched_selector_warnings(settings, *input->snapshot, *input->evaluation))
+    for (const std::string& warning :
+         unmatched_selector_warnings(settings, cluster_name, *input->snapshot, *input->evaluation))
       print_note("Warning: " + warning);
   }
   if (*expire) {
-    const auto written = output.write(expiration_preview(command, settings, *input, *options, **expire));
+    const auto written = output.write(expiration_preview(command, rules, *input, *options, **expire));
     return written ? status() : fail(written.error());
   }
   if (const auto matched = check_each_glob_matches(selection, *input); !matched) return fail(matched.error());

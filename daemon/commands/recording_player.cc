@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "config/cluster_rules.h"
 #include "detector/evaluate.h"
 #include "monitor/access_text.h"
 #include "monitor/cluster_monitor.h"
@@ -22,12 +23,10 @@ constexpr std::int64_t kMaxDamageNotes = 20;
 class Player {
  public:
   Player(const Recording& recording, const config::Settings& settings, inventory::Filter filter,
-         detector::Patterns patterns, const std::function<void(const ReplayResult&)>& on_poll)
+         const std::function<void(const ReplayResult&)>& on_poll)
       : recording_(recording),
-        clusters_(settings.clusters),
+        settings_(settings),
         on_poll_(on_poll),
-        thresholds_(monitor::thresholds_from_settings(settings)),
-        patterns_(std::move(patterns)),
         history_(monitor::history_options_from_settings(settings)) {
     options_.replay = true;
     options_.memory = inventory::MemoryBudget::for_command(settings.memory.max_bytes);
@@ -39,10 +38,15 @@ class Player {
   }
 
   Result<void> head(const recording::RecordingHead& head) {
+    thresholds_ = monitor::thresholds_from_settings(config::with_rules_for_cluster(settings_, head.cluster));
+    Result<detector::Patterns> patterns = detector::Patterns::compile(thresholds_);
+    if (!patterns) return patterns.error();
+    patterns_ = std::move(*patterns);
     options_.cluster = head.cluster;
     options_.filtered_recording = head.filtered;
-    for (const auto& cluster : clusters_) {
-      if (clusters_.size() == 1 || cluster.name == head.cluster) options_.filter.namespaces = cluster.namespaces;
+    for (const auto& cluster : settings_.clusters) {
+      if (settings_.clusters.size() == 1 || cluster.name == head.cluster)
+        options_.filter.namespaces = cluster.namespaces;
     }
     inventory_ = std::make_unique<inventory::Inventory>(options_, history_.table());
     model::Exchange version{0, model::Target::kBroker, "recording", "/admin/v2/brokers/version", 200, head.version};
@@ -133,7 +137,7 @@ class Player {
   }
 
   const Recording& recording_;
-  const std::vector<config::Cluster>& clusters_;
+  const config::Settings& settings_;
   const std::function<void(const ReplayResult&)>& on_poll_;
   detector::Thresholds thresholds_;
   detector::Patterns patterns_;
@@ -154,9 +158,7 @@ class Player {
 Result<ReplayResult> play_recording(const Recording& recording, const config::Settings& settings,
                                     const inventory::Filter& filter,
                                     const std::function<void(const ReplayResult&)>& on_poll) {
-  auto patterns = detector::Patterns::compile(monitor::thresholds_from_settings(settings));
-  if (!patterns) return patterns.error();
-  Player player(recording, settings, filter, std::move(*patterns), on_poll);
+  Player player(recording, settings, filter, on_poll);
   auto done = recording::RecordingReader::read_file(
       recording.file, [&](const auto& head) { return player.head(head); },
       [&](const auto& exchange) { return player.ingest(exchange); });

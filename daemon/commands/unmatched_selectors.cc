@@ -75,7 +75,8 @@ void add_unmatched_keeps(const model::Snapshot& snapshot, const results::Evaluat
 
 }  // namespace
 
-std::vector<std::string> unmatched_selector_warnings(const config::Settings& settings, const model::Snapshot& snapshot,
+std::vector<std::string> unmatched_selector_warnings(const config::Settings& settings, std::string_view cluster_name,
+                                                     const model::Snapshot& snapshot,
                                                      const results::Evaluation& evaluation) {
   std::vector<const config::Selector*> selectors;
   for (const auto& silence : settings.silences) selectors.push_back(&silence.selector);
@@ -85,9 +86,18 @@ std::vector<std::string> unmatched_selector_warnings(const config::Settings& set
   std::vector<std::string> warnings;
   for (std::size_t i = 0; i < selectors.size(); ++i) {
     const config::Selector& selector = *selectors[i];
-    if (has_match[i] || selector.empty() || !is_in_scope(selector, snapshot, evaluation)) continue;
     const std::string key =
         i < silences ? fmt::format("silences.{}", i) : fmt::format("detect.overrides.{}", i - silences);
+    const std::string& cluster =
+        i < silences ? settings.silences[i].cluster : settings.detect.overrides[i - silences].cluster;
+    if (!cluster.empty() && std::ranges::count(settings.clusters, cluster, &config::Cluster::name) == 0) {
+      warnings.push_back(fmt::format(
+          "{} is for the cluster '{}', but no entry of `clusters` has that name. {}", key, cluster,
+          cluster_name.empty() ? "Until you set clusters.0.name, it applies only if it protects a subscription."
+                               : "Check the spelling."));
+    }
+    if (!cluster.empty() && cluster != cluster_name) continue;
+    if (has_match[i] || selector.empty() || !is_in_scope(selector, snapshot, evaluation)) continue;
     warnings.push_back(fmt::format("{} matches nothing in the topics that were read: {}. {}", key, selector.text(),
                                    selector.group.empty() ? "Check that each regular expression matches a whole name."
                                                           : "Write the group's name as `tidemark scan` prints it."));

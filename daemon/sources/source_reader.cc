@@ -8,6 +8,7 @@
 
 #include "base/lookup.h"
 #include "base/units.h"
+#include "config/cluster_rules.h"
 #include "config/load.h"
 #include "history/state_file/state_folder.h"
 #include "poller/inventory/memory_budget.h"
@@ -278,7 +279,7 @@ void SourceReader::add_service_config(const config::Settings& service, const std
     if (compare_clusters(source.profile.cluster, cluster) == ClusterMatch::kDifferent) continue;
     source.is_named = lists_our_url && own_.arguments.config.empty();
     source.authority = authority_of(source, cluster);
-    auto rules = std::make_shared<config::Settings>(service);
+    auto rules = std::make_shared<config::Settings>(config::with_rules_for_cluster(service, entry.name));
     rules->clusters = {entry};
     source.rules = std::move(rules);
     sources.found.push_back(std::move(source));

@@ -9,6 +9,8 @@
 namespace tidemark::config {
 namespace {
 
+constexpr const char* kClusterNameHelp =
+    "Limits the entry to [the cluster](../configuration.md#several-clusters) with this `clusters[].name`.";
 constexpr const char* kNamespacePatternHelp = "RE2 pattern for the whole `tenant/namespace`.";
 constexpr const char* kTopicPatternHelp =
     "Name or RE2 pattern for the whole `tenant/namespace/topic`, with or without `persistent://`, or the topic's short "
@@ -161,6 +163,7 @@ std::vector<Key> other_section_keys() {
       row("web.config_file", at(&Settings::web, &Web::config_file), kFilePathType, "Prometheus web configuration file that enables TLS and authentication on `listen`, reloaded when it changes."),
       row("web.probe_listen", at(&Settings::web, &Web::probe_listen), Text{check_listen_address}, "Additional IP address and port that serves only `/-/healthy` and `/-/ready`, without TLS or authentication."),
       row("detect.abandoned_after", at(&Settings::detect, &Detect::abandoned_after), kDetectionPeriodRange, "Time without consumers or activity after which a subscription is abandoned; the default allows for weekly jobs."),
+      row("detect.overrides[].cluster", at(&Settings::detect, &Detect::overrides, &Override::cluster), kOptionalText, kClusterNameHelp),
       row("detect.overrides[].namespace", at(&Settings::detect, &Detect::overrides, &Override::selector, &Selector::ns), WholeNamePattern{}, kNamespacePatternHelp),
       row("detect.overrides[].topic", at(&Settings::detect, &Detect::overrides, &Override::selector, &Selector::topic), WholeNamePattern{}, kTopicPatternHelp),
       row("detect.overrides[].subscription", at(&Settings::detect, &Detect::overrides, &Override::selector, &Selector::subscription), WholeNamePattern{}, kSubscriptionPatternHelp),
@@ -184,6 +187,7 @@ std::vector<Key> other_section_keys() {
       row("owners[].group", at(&Settings::owners, &Owner::selector, &Selector::group), Text{check_no_control_characters}, kGroupNameHelp),
       row("owners[].consumer", at(&Settings::owners, &Owner::consumer), WholeNamePattern{}, "RE2 pattern for the whole name of the last consumer, or for one of its fields, such as `role=billing`."),
       row("owners[].owner", at(&Settings::owners, &Owner::owner), Text{check_no_control_characters, true}, "Team or person to contact, unless the subscription or namespace has an `owner` property."),
+      row("silences[].cluster", at(&Settings::silences, &Silence::cluster), kOptionalText, kClusterNameHelp),
       row("silences[].namespace", at(&Settings::silences, &Silence::selector, &Selector::ns), WholeNamePattern{}, kNamespacePatternHelp),
       row("silences[].topic", at(&Settings::silences, &Silence::selector, &Selector::topic), WholeNamePattern{}, kTopicPatternHelp),
       row("silences[].subscription", at(&Settings::silences, &Silence::selector, &Selector::subscription), WholeNamePattern{}, kSubscriptionPatternHelp),

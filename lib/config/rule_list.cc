@@ -13,6 +13,7 @@
 
 #include "base/text.h"
 #include "base/tokens.h"
+#include "config/cluster_rules.h"
 #include "config/keys.h"
 #include "config/load.h"
 #include "config/suggest.h"
@@ -55,7 +56,7 @@ RuleName parse_rule_name(std::string_view name) {
 }  // namespace
 
 RuleList list_rules(const Settings& settings, const Cluster& cluster) {
-  Settings of_cluster = settings;
+  Settings of_cluster = with_rules_for_cluster(settings, cluster.name);
   of_cluster.clusters = {cluster};
   // A list can only be extended at its end, so its entries must be assigned in order.
   std::multimap<std::size_t, std::string> by_index;

@@ -131,12 +131,15 @@ Result<void> validate(const Settings& settings, const ValidationErrors& before) 
     check_namespace(selector.ns, key + ".namespace");
     if (selector.empty()) validator.reject({key}, key + ": requires 'namespace', 'topic', 'subscription' or 'group'");
   };
-  for (std::size_t i = 0; i < settings.detect.overrides.size(); ++i)
-    check_selector(settings.detect.overrides[i].selector, fmt::format("detect.overrides.{}", i));
+  for (std::size_t i = 0; i < settings.detect.overrides.size(); ++i) {
+    const Override& entry = settings.detect.overrides[i];
+    const bool covers_cluster = !entry.cluster.empty() && entry.selector.empty();
+    if (!covers_cluster) check_selector(entry.selector, fmt::format("detect.overrides.{}", i));
+  }
   for (std::size_t i = 0; i < settings.silences.size(); ++i) {
     const Silence& silence = settings.silences[i];
-    const bool mutes_rule_everywhere = !silence.rule.empty() && silence.selector.empty();
-    if (!mutes_rule_everywhere) check_selector(silence.selector, fmt::format("silences.{}", i));
+    const bool covers_rule_or_cluster = (!silence.rule.empty() || !silence.cluster.empty()) && silence.selector.empty();
+    if (!covers_rule_or_cluster) check_selector(silence.selector, fmt::format("silences.{}", i));
   }
   for (std::size_t i = 0; i < settings.owners.size(); ++i) {
     const Owner& owner = settings.owners[i];

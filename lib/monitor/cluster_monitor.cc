@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "config/cluster_rules.h"
 #include "detector/bookie/status.h"
 #include "http/spawn.h"
 #include "monitor/credential_paths.h"
@@ -83,7 +84,7 @@ Result<ClusterMonitor::Configuration> ClusterMonitor::Configuration::load(const 
   if (!client) return client.error();
   auto prometheus = make_prometheus_history_client(io, settings.restore);
   if (!prometheus) return prometheus.error();
-  detector::Thresholds thresholds = thresholds_from_settings(settings);
+  detector::Thresholds thresholds = thresholds_from_settings(config::with_rules_for_cluster(settings, cluster.name));
   auto patterns = detector::Patterns::compile(thresholds);
   if (!patterns) return patterns.error();
   return Configuration{.connection = std::move(*connection),

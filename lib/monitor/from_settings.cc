@@ -13,6 +13,7 @@
 
 #include "base/text.h"
 #include "base/text/display_text.h"
+#include "config/cluster_rules.h"
 #include "config/metadata_keys.h"
 #include "http/client/oauth2.h"
 
@@ -180,7 +181,7 @@ inventory::Options inventory_options_from_settings(const config::Settings& setti
   options.cluster = cluster.name;
   options.curl_command = make_curl_command(cluster);
   options.abandoned_after = settings.detect.abandoned_after;
-  options.overrides = settings.detect.overrides;
+  options.overrides = config::with_rules_for_cluster(settings, cluster.name).detect.overrides;
   options.stuck_after = settings.detect.stuck_after;
   options.metadata_keys = config::named_metadata_keys(settings.owners);
   options.has_prometheus = !settings.restore.prometheus_url.empty();

@@ -14,6 +14,7 @@
 
 namespace tidemark::monitor {
 
+// Ignores the `cluster` of silences and overrides, so pass the result of config::with_rules_for_cluster().
 detector::Thresholds thresholds_from_settings(const config::Settings& settings);
 history::HistoryOptions history_options_from_settings(const config::Settings& settings);
 exporter::MetricLimits metric_limits_from_settings(const config::Settings& settings);
