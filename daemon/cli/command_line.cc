@@ -192,10 +192,11 @@ void add_selection_options(CLI::App& command, SelectionArguments& selection) {
   add_place_options(command, selection);
   add_name_list_option(command, "--owner", "OWNER", selection.owners,
                        "Include only the subscriptions of this owner (repeatable)");
+  add_name_list_option(command, "--group", "NAME", selection.groups,
+                       "Include only this group, named as the scan prints it, e.g. 'web-*' (repeatable)");
 }
 
-// Adds --abandoned-after, which appends to `common.sets`. Call it after add_config_options(). CLI11 processes options
-// in the order of their definition, and processing --set overwrites `common.sets`.
+// Call it after add_config_options(); see add_key_option().
 void add_abandoned_after_option(CLI::App& command, ConfigArguments& common) {
   const auto store = [&common](const std::string& text) {
     if (const auto length = parse_duration(text); !length)
@@ -307,9 +308,13 @@ void add_options(CLI::App& command, PlanArguments& plan) {
       ->delimiter(',');
   add_nonempty_option(command, "--what-if", "expire=TIME", plan.what_if,
                       "List the subscriptions that this expiration time would delete")
-      ->excludes("--include", "--owner");
+      ->excludes("--include", "--owner", "--group");
+  command
+      .add_flag("--include-idle", plan.selection.includes_idle,
+                "With --group, also list the members that are only idle, and not yet abandoned")
+      ->needs("--group");
   add_list_option(command, "--subscription", "GLOB", plan.selection.subscriptions,
-                  "List only the matching subscriptions, even if they are only idle (repeatable)")
+                  "List only the subscriptions with a matching name, even if they are only idle (repeatable)")
       ->excludes("--what-if");
   add_list_option(command, "--select", "PLACE GLOB", plan.selection.members,
                   "Like --subscription, but only on this topic or in this namespace (repeatable)")
@@ -417,15 +422,15 @@ The web UI is at http://localhost:10920/, and the metrics are at /metrics.)");
   tidemark explain shop/orders 'cache-*' --config tidemark.yml)");
   add(app.get_subcommand("plan"), R"(
   tidemark plan http://localhost:8080 --out plan.yaml
-  tidemark plan http://localhost:8080 --subscription 'cache-*' --out plan.yaml
+  tidemark plan http://localhost:8080 --group 'cache-*' --out plan.yaml
   tidemark plan http://localhost:8080 --owner team-data --out plan.yaml
   tidemark plan http://localhost:8080 --owner team-data --format text
   tidemark plan http://localhost:8080 --what-if expire=7d
 
-In a GLOB, * matches any text, so 'cache-*' also matches cache-admin. To select
-only the group that the scan shows as cache-*, write 'cache-{id}'.
-A GLOB skips a subscription that may be in use, such as a job between two runs.
-To select it anyway, pass one --topic and its exact name.)");
+--group 'cache-*' selects only the group that the scan shows as cache-*.
+In a GLOB, * matches any text, so 'cache-*' also matches cache-admin.
+A plan skips a subscription that may be in use, such as a job between two runs.
+To list it anyway, pass one --topic, and the exact name with --subscription.)");
   add(app.get_subcommand("check"), R"(
   tidemark check http://localhost:8080
   tidemark check --config tidemark.yml
@@ -576,7 +581,8 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
       ->needs("plan")
       ->excludes("--approve");
   add_selection_options(app, arguments.selection);
-  for (const char* name : {"--tenant", "--namespace", "--topic", "--owner"}) app.get_option(name)->needs("plan");
+  for (const char* name : {"--tenant", "--namespace", "--topic", "--owner", "--group"})
+    app.get_option(name)->needs("plan");
   app.get_option("--tenant")->description("Include only this tenant (repeatable)");
   app.add_flag("--compact", arguments.compact, "After the removals, compact each bookie where that is safe")
       ->excludes("--keeps-only");

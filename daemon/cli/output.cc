@@ -14,14 +14,17 @@
 namespace tidemark::daemon {
 
 Result<void> check_format(const OutputArguments& output, const model::Selection& selection) {
-  if (output.format != "prometheus" || selection.owners.empty()) return {};
+  if (output.format != "prometheus") return {};
+  if (!selection.groups.empty())
+    return Error{Errc::kConfig, "--group: the format prometheus has all groups; select by the label group"};
+  if (selection.owners.empty()) return {};
   return Error{Errc::kConfig, "--owner: the format prometheus has all owners; select by the label subscription_owner"};
 }
 
 std::unique_ptr<const results::Evaluation> make_listing(const results::Evaluation& evaluation,
                                                         const model::Selection& selection) {
-  if (selection.owners.empty()) return nullptr;
-  return std::make_unique<const results::Evaluation>(evaluation.listing_only(selection.owners));
+  if (selection.owners.empty() && selection.groups.empty()) return nullptr;
+  return std::make_unique<const results::Evaluation>(evaluation.listing_only(selection.owners, selection.groups));
 }
 
 std::size_t terminal_width(int descriptor) {

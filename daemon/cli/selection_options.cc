@@ -7,7 +7,9 @@
 #include <ranges>
 #include <string_view>
 
+#include "base/manual.h"
 #include "daemon/cli/options.h"
+#include "model/name_glob.h"
 #include "model/names.h"
 
 namespace tidemark::daemon {
@@ -57,6 +59,34 @@ Result<void> check_nested(std::string_view outer_option, const model::NameSet& o
   return {};
 }
 
+std::vector<std::string> unknown_owner_notes(const model::NameSet& owners, const results::Evaluation& evaluation) {
+  constexpr std::size_t kMaxShown = 10;
+  std::vector<std::string> notes;
+  if (owners.empty()) return notes;
+  model::NameSet known;
+  for (const model::Finding& finding : evaluation.findings) known.insert(finding.owner);
+  for (results::CursorReader cursors(evaluation); const auto* cursor = cursors.next();)
+    known.insert(cursor->owner.value_or(""));
+  known.erase("");
+  const std::string others = fmt::to_string(fmt::join(known | std::views::take(kMaxShown), ", "));
+  for (const std::string& owner : owners) {
+    if (known.contains(owner)) continue;
+    notes.push_back(fmt::format(
+        "--owner: found no subscription or finding of '{}'. {}", owner,
+        known.empty() ? "To assign owners, see " + manual_page("docs/configuration.md#owners-and-silences") + "."
+                      : "The owners found include: " + others));
+  }
+  return notes;
+}
+
+model::NameSet unknown_groups(model::NameSet groups, const results::Evaluation& evaluation) {
+  results::CursorReader cursors(evaluation);
+  while (const auto* cursor = groups.empty() ? nullptr : cursors.next())
+    std::erase_if(groups,
+                  [&](const std::string& text) { return model::is_group_named(text, cursor->cursor, cursor->group); });
+  return groups;
+}
+
 }  // namespace
 
 Result<model::Selection> parse_selection(const SelectionArguments& arguments) {
@@ -82,6 +112,8 @@ Result<model::Selection> parse_selection(const SelectionArguments& arguments) {
     selection.members[*place].add(glob);
   }
   selection.owners.insert(arguments.owners.begin(), arguments.owners.end());
+  selection.groups.insert(arguments.groups.begin(), arguments.groups.end());
+  selection.includes_idle = arguments.includes_idle;
   for (const std::string& glob : arguments.subscriptions) selection.names.add(glob);
 
   Result<void> nested = check_nested("--tenant", selection.tenants, "--namespace", selection.namespaces);
@@ -100,21 +132,11 @@ Result<model::Selection> parse_selection_for_removal(SelectionArguments argument
   return parse_selection(arguments);
 }
 
-std::vector<std::string> unknown_owner_notes(const model::NameSet& owners, const results::Evaluation& evaluation) {
-  constexpr std::size_t kMaxShown = 10;
-  std::vector<std::string> notes;
-  if (owners.empty()) return notes;
-  model::NameSet known;
-  for (const model::Finding& finding : evaluation.findings) known.insert(finding.owner);
-  for (results::CursorReader cursors(evaluation); const auto* cursor = cursors.next();)
-    known.insert(cursor->owner.value_or(""));
-  known.erase("");
-  const std::string others = fmt::to_string(fmt::join(known | std::views::take(kMaxShown), ", "));
-  for (const std::string& owner : owners) {
-    if (known.contains(owner)) continue;
-    notes.push_back(fmt::format("--owner: found no subscription or finding of '{}'. {}", owner,
-                                known.empty() ? "To assign owners, see docs/configuration.md#owners-and-silences."
-                                              : "The owners found include: " + others));
+std::vector<std::string> unknown_name_notes(const model::Selection& selection, const results::Evaluation& evaluation) {
+  std::vector<std::string> notes = unknown_owner_notes(selection.owners, evaluation);
+  for (const std::string& group : unknown_groups(selection.groups, evaluation)) {
+    notes.push_back(fmt::format(
+        "--group: found no subscription in the group '{}'. Write its name as `tidemark scan --all` prints it.", group));
   }
   return notes;
 }

@@ -19,6 +19,8 @@ struct SelectionArguments {
   std::vector<std::string> owners = {};
   std::vector<std::string> subscriptions = {};
   std::vector<std::pair<std::string, std::string>> members = {};  // --select PLACE GLOB
+  std::vector<std::string> groups = {};
+  bool includes_idle = false;
 };
 
 // Returns kConfig if a name is malformed, or if --tenant, --namespace and --topic contradict each other.
@@ -27,7 +29,8 @@ Result<model::Selection> parse_selection(const SelectionArguments& arguments);
 // partitions or from none.
 Result<model::Selection> parse_selection_for_removal(SelectionArguments arguments);
 
-// Returns an unescaped line for each of `owners` that has no subscription and no finding, because that may be a typo.
-std::vector<std::string> unknown_owner_notes(const model::NameSet& owners, const results::Evaluation& evaluation);
+// Returns an unescaped line for each selected owner or group that the evaluation lacks, because that may be a typo. It
+// is no error, so that a scheduled cleanup still succeeds after it has removed the whole group.
+std::vector<std::string> unknown_name_notes(const model::Selection& selection, const results::Evaluation& evaluation);
 
 }  // namespace tidemark::daemon

@@ -104,6 +104,8 @@ std::vector<std::string> selecting_words(const PlanArguments& command) {
   add_each("--namespace", command.selection.namespaces);
   add_each("--topic", command.selection.topics);
   add_each("--owner", command.selection.owners);
+  add_each("--group", command.selection.groups);
+  if (command.selection.includes_idle) words.emplace_back("--include-idle");
   add_each("--subscription", command.selection.subscriptions);
   for (const auto& [place, glob] : command.selection.members) words.insert(words.end(), {"--select", place, glob});
   add_each("--include", command.include);
@@ -350,7 +352,7 @@ int run(const PlanArguments& command) {
   if (options->has_unchecked_tenants) missed.emplace_back(cleanup::kUncheckedTenantsNote);
   if (sources) std::ranges::move(scope_notes(*sources, plan, *input->evaluation), std::back_inserter(missed));
   plan.notes.comments.insert(plan.notes.comments.end(), missed.begin(), missed.end());
-  for (std::string& note : unknown_owner_notes(selection.owners, *input->evaluation)) missed.push_back(std::move(note));
+  for (std::string& note : unknown_name_notes(selection, *input->evaluation)) missed.push_back(std::move(note));
   const auto listing = make_listing(*input->evaluation, selection);
   const results::Evaluation& listed = listing ? *listing : *input->evaluation;
   const std::string wait_note = selection.has_names() ? "" : plan::reconnect_wait_note(*input->snapshot, listed);

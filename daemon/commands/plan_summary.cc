@@ -186,7 +186,7 @@ std::string omitted_subscription_counts(const results::Evaluation& evaluation) {
   if (unknown > 0)
     text +=
         fmt::format("Not listed: {} whose state is unknown{}. See `tidemark scan`.\n", counted(unknown, "subscription"),
-                    evaluation.listed_owners().empty() ? "" : ", counted over all owners");
+                    evaluation.lists_everything() ? "" : ", counted over all owners and groups");
   return text;
 }
 

@@ -28,7 +28,7 @@ int run(const ScanArguments& arguments) {
   if (arguments.output.format != "table") {
     for (const auto& line : problems) print_note(line);
   }
-  for (const std::string& note : unknown_owner_notes(selection->owners, *result->evaluation)) print_note(note);
+  for (const std::string& note : unknown_name_notes(*selection, *result->evaluation)) print_note(note);
   const auto listing = make_listing(*result->evaluation, *selection);
   const advice::Situation situation{*result->snapshot,
                                     *result->evaluation,

@@ -34,9 +34,9 @@ std::string arguments(const Invocation& invocation, const std::string& command,
     // The running command may be `tidemark plan`. Do not repeat its output file and subscription filters, because each
     // suggested command sets its own.
     const bool is_set_per_plan =
-        equals_any(name, {"--out", "--subscription", "--select", "--skip-in-use", "--min-bytes"});
+        equals_any(name, {"--out", "--include-idle", "--subscription", "--select", "--skip-in-use", "--min-bytes"});
     if (is_set_per_plan) continue;
-    const bool is_daemon_setting = name == "--set" && is_only_for_daemon(value);
+    const bool is_daemon_setting = name.starts_with("--log.") || (name == "--set" && is_only_for_daemon(value));
     if (is_daemon_setting && command != "serve") continue;
     auto words = name.empty() ? std::string(url_option) : name;
     if (!value.empty()) words += " " + formats::quote_for_shell(value);
@@ -62,6 +62,8 @@ std::string selection_options(const model::Selection& selection) {
   add_each("--tenant", selection.tenants);
   add_each("--namespace", selection.namespaces);
   add_each("--topic", selection.topics);
+  add_each("--group", selection.groups);
+  if (selection.includes_idle) text += "\n--include-idle";
   add_each("--subscription", selection.names.all());
   for (const auto& [place, globs] : selection.members)
     add_each("--select " + formats::quote_for_shell(place_argument(place)), globs.all());
@@ -108,8 +110,9 @@ Command Invocation::scan_all() const {
 }
 
 Command Invocation::scan_cluster() const {
-  return Command("tidemark scan" +
-                 arguments(*this, "scan", {"--topic", "--namespace", "--tenant", "--owner", kLoadTopicsOption}));
+  return Command(
+      "tidemark scan" +
+      arguments(*this, "scan", {"--topic", "--namespace", "--tenant", "--owner", "--group", kLoadTopicsOption}));
 }
 
 Command Invocation::scan_and_load(std::string_view topic) const {
@@ -127,6 +130,7 @@ Command Invocation::plan(const model::Selection& selection, std::string_view set
   std::vector<std::string_view> replaced{kListLedgersOption};
   if (selection.has_place()) replaced.insert(replaced.end(), {"--tenant", "--namespace", "--topic"});
   if (!selection.owners.empty()) replaced.emplace_back("--owner");
+  if (!selection.groups.empty()) replaced.emplace_back("--group");
   return Command(fmt::format("tidemark plan{}{}{}\n--out plan.yaml", arguments(*this, "plan", replaced),
                              selection_options(selection), settings));
 }

@@ -52,8 +52,8 @@ struct Invocation {
   // Returns a scan that also lists the bookies' ledgers. `suffix` is appended, and must start with a newline if given.
   Command scan_with_ledger_list(std::string_view suffix = {}) const;
   // Returns the `tidemark plan` for exactly this selection. It never waives the check for recent use. If `selection`
-  // has no place or no owner, those of the running command apply. `settings` are further options, with newlines as for
-  // Command.
+  // has no place, owner or group, those of the running command apply. `settings` are further options, with newlines as
+  // for Command.
   Command plan(const model::Selection& selection, std::string_view settings = {}) const;
   Command plan_without_output_file() const;
   Command explain(std::string_view topic, std::string_view subscription) const;

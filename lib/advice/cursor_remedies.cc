@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "advice/dispatch.h"
+#include "advice/group_selection.h"
 #include "advice/policy_commands.h"
 #include "advice/topic_remedies.h"
 #include "advice/usage/backlogs.h"
@@ -369,7 +370,8 @@ bool must_wait(const plan::Decision& decision, CursorRows rows) {
 }
 
 Remedy removal_remedy(const Situation& situation, CursorRows rows) {
-  Remedy remedy{.effect = Effect::kRemoves, .loses = kRemovalLoses, .selection = selection_of(rows)};
+  Remedy remedy{
+      .effect = Effect::kRemoves, .loses = kRemovalLoses, .selection = with_group_names(situation, selection_of(rows))};
   remedy.command = situation.invocation.plan(remedy.selection);
   remedy.instruction = rows.front()->problem() == Cause::kLeak
                            ? review_instruction(rows)

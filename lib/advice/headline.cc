@@ -68,7 +68,7 @@ void add_cause_lines(const Situation& situation, const DiskUsage& usage, const M
                      std::vector<std::string>& lines) {
   const std::string_view description = descriptor_of(main.bar.category).description;
   if (main.owner_bytes) {
-    lines.push_back(fmt::format("For {}, about {} is {}.", fmt::join(situation.listed().listed_owners(), ", "),
+    lines.push_back(fmt::format("For {}, about {} is {}.", listing_name(situation.listed()),
                                 format_bytes(*main.owner_bytes), description));
   } else {
     const std::string share = share_text(main.bar.disk_bytes, usage.total_disk_bytes);
@@ -145,6 +145,12 @@ std::vector<std::string> build_headline(const Situation& situation, const DiskUs
   if (evaluation.disks.empty()) lines.push_back(missing_disks_line(situation.snapshot));
   lines.insert(lines.end(), situation.snapshot.scope_notes.begin(), situation.snapshot.scope_notes.end());
   return lines;
+}
+
+std::string listing_name(const results::Evaluation& listed) {
+  std::string owners = fmt::to_string(fmt::join(listed.listed_owners(), ", "));
+  if (listed.listed_groups().empty()) return owners;
+  return fmt::format("'{}'{}{}", fmt::join(listed.listed_groups(), "', '"), owners.empty() ? "" : " of ", owners);
 }
 
 }  // namespace tidemark::advice

@@ -28,4 +28,8 @@ std::vector<std::string> build_headline(const Situation& situation, const DiskUs
 // True if the opening lines already say what a rule's finding says.
 bool is_in_headline(const Situation& situation, const model::Finding& finding);
 
+// Names the groups and owners to which `listed` is limited, such as "'web-*' of team-data". Empty if it lists
+// everything.
+std::string listing_name(const results::Evaluation& listed);
+
 }  // namespace tidemark::advice

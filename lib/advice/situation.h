@@ -16,7 +16,7 @@ struct Situation {
   Invocation invocation = {};  // builds the suggested commands from the user's command line
   bool requests_failed = false;
   bool is_unmonitored = false;  // the results come from one scan, without a daemon's history
-  // With --owner, the result of evaluation.listing_only(). It must outlive this object too.
+  // With --owner or --group, the result of evaluation.listing_only(). It must outlive this object too.
   const results::Evaluation* listing = nullptr;
 
   // Returns the evaluation whose subscriptions and findings are shown, and get next steps.

@@ -36,7 +36,8 @@ Result<Plan> narrow_plan(Plan plan, const model::Selection& selection) {
   }
   std::erase_if(plan.groups, [](const PlannedGroup& group) { return group.members.empty(); });
   if (!plan.groups.empty() || plan.unselected.empty()) return plan;
-  return Error{Errc::kConfig, "the plan lists no subscription that --owner, --tenant, --namespace and --topic select"};
+  return Error{Errc::kConfig,
+               "the plan lists no subscription that --group, --owner, --tenant, --namespace and --topic select"};
 }
 
 }  // namespace tidemark::plan

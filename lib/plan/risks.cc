@@ -85,7 +85,7 @@ std::string Warning::sentence() const {
     case Risk::kPeriodicJob:
       return "Its consumer has returned after earlier pauses, so it is probably a periodic job.";
     case Risk::kSelectedOnlyByName:
-      return "It is listed only because of --subscription. Its consumer may be restarting or paused.";
+      return "It is listed only because of --subscription or --include-idle. Its consumer may be restarting or paused.";
     case Risk::kUnconfirmedAge:
       return "The inactivity is an estimate. A consumer or a cursor reset may have gone unnoticed.";
     case Risk::kNoBacklog:

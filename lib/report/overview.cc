@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "advice/cursor_remedies.h"
+#include "advice/headline.h"
 #include "base/text/abbreviated_list.h"
 #include "base/units.h"
 #include "detector/cursor/verdict.h"
@@ -104,9 +105,9 @@ DoubtfulCounts count_ok_with_backlog_problem(const results::Evaluation& evaluati
 }
 
 results::StateCounts count_listed_subscriptions(const results::Evaluation& evaluation) {
-  if (evaluation.listed_owners().empty()) return evaluation.totals().subscriptions.by_state;
+  if (evaluation.lists_everything()) return evaluation.totals().subscriptions.by_state;
   results::SubscriptionCounts counts;
-  evaluation.for_each_subscription({.has_owner = true}, [&](const results::Subscription& one) { counts.add(one); });
+  evaluation.for_each_subscription({}, [&](const results::Subscription& one) { counts.add(one); });
   return counts.by_state;
 }
 
@@ -136,9 +137,8 @@ std::string subscription_counts_text(const results::Evaluation& evaluation) {
   if (doubtful.with_old_backlog > 0) parts.push_back(fmt::format("{} with an old backlog", doubtful.with_old_backlog));
   if (doubtful.at_quota > 0) parts.push_back(fmt::format("{} at a backlog quota", doubtful.at_quota));
   if (parts.empty()) parts.emplace_back(evaluation.coverage.unknown == 0 ? "none seen" : "none could be evaluated");
-  const model::NameSet& owners = evaluation.listed_owners();
-  auto text = fmt::format("Subscriptions{}{}: {}", owners.empty() ? "" : " of ", fmt::join(owners, ", "),
-                          fmt::join(parts, ", "));
+  auto text = fmt::format("Subscriptions{}{}: {}", evaluation.lists_everything() ? "" : " of ",
+                          advice::listing_name(evaluation), fmt::join(parts, ", "));
   if (internal.total() > 0) text += "; internal cursors: " + state_counts_text(internal);
   return text + ".";
 }

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "advice/group_selection.h"
 #include "base/units.h"
 #include "model/name_glob.h"
 #include "model/selection.h"
@@ -89,6 +90,7 @@ DescribedSelection select_by_options(const monitor::PollResult& poll, const resu
     selection.topics.insert(filter.topic);
     place = "on " + model::short_topic_name(filter.topic);
   }
+  selection = advice::with_group_names({*poll.snapshot, *poll.evaluation}, std::move(selection));
   return {std::move(selection), fmt::format("This command selects {} {}.", names, place)};
 }
 

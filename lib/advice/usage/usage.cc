@@ -141,8 +141,8 @@ class TopicUsages {
 // True if a row without cursors is about a topic of the listed owners, or if everything is listed.
 bool is_listed_data(const Situation& situation, const Usage& row) {
   const model::NameSet& owners = situation.listed().listed_owners();
-  if (owners.empty()) return true;
-  if (row.topic.empty()) return false;
+  if (situation.listed().lists_everything()) return true;
+  if (row.topic.empty() || !situation.listed().listed_groups().empty()) return false;
   const results::Evaluation& evaluation = situation.evaluation;
   const std::vector<std::string_view> partitions = evaluation.partitions_of(row.topic);
   return !partitions.empty() && owners.contains(evaluation.find_topic(partitions.front())->owners.acknowledged);

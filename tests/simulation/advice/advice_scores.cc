@@ -52,6 +52,8 @@ void add_planned(const Scan& scan, std::istream& words, Cursors& cursors) {
   for (std::string word; words >> word;) {
     if (word == "--topic") selection.topics.insert(next());
     if (word == "--namespace") selection.namespaces.insert(next());
+    if (word == "--group") selection.groups.insert(next());
+    if (word == "--include-idle") selection.includes_idle = true;
     if (word == "--subscription") selection.names.add(next());
     if (word == "--skip-in-use") options.skips_in_use = true;
     if (word != "--select") continue;

@@ -100,6 +100,8 @@ class Scanned {
     for (std::string word; words >> word;) {
       if (word == "--namespace") arguments.namespaces.push_back(next());
       if (word == "--topic") arguments.topics.push_back(next());
+      if (word == "--group") arguments.groups.push_back(next());
+      if (word == "--include-idle") arguments.includes_idle = true;
       if (word == "--subscription") arguments.subscriptions.push_back(next());
       if (word == "--select") arguments.members.push_back({next(), next()});
       if (word == "--skip-in-use") options.skips_in_use = true;

@@ -96,7 +96,7 @@ def check_steps(report, *more, **placeholders):
         others = re.search(r"and (\d+) more subscription", step["summary"])
         assert len(listed - named) <= (int(others[1]) if others else 0) <= len((listed | skipped) - named), step
         assert named & (listed | skipped), step
-        if re.search("--subscription|--select", step["command"]):
+        if re.search("--group|--subscription|--select", step["command"]):
             removable = {key_of(row) for row in report["cursors"] if is_named(row) and row["state"] in CONSUMERLESS}
             assert removable <= listed | skipped, step
     return len(steps)
