@@ -208,3 +208,5 @@ daemon:
 log:
   # debug, info, warning, error or off.
   level: info
+  # text, or json for one object per line.
+  format: text

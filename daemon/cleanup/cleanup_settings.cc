@@ -4,10 +4,15 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
+#include <iostream>
+#include <system_error>
 #include <utility>
 
+#include "base/text/escape.h"
 #include "base/url.h"
 #include "config/load.h"
+#include "daemon/cli/environment.h"
 #include "report/text/display_text.h"
 
 namespace tidemark::daemon {
@@ -19,6 +24,7 @@ Result<config::Cluster> use_recorded_config(const plan::PlanSource& source, Conf
   if (!arguments.config.empty() || source.config.empty()) return config::Cluster{};
   config::ValidationErrors reported_later;
   auto file = config::load_file(source.config, reported_later);
+  if (!file && arguments.has_config_from_environment) return file.error().at(kConfigVariable);
   if (!file) {
     return Error{
         Errc::kConfig,
@@ -31,6 +37,30 @@ Result<config::Cluster> use_recorded_config(const plan::PlanSource& source, Conf
     if (is_ambiguous && urls::has_all_hosts(cluster.url, source.url)) arguments.cluster = cluster.url;
   }
   return chosen_cluster(*file, arguments);
+}
+
+// The variables only supply what both the options and the plan omit, so they cannot send a cleanup to another cluster,
+// or replace the silences of the plan's configuration. Prints a note for a variable that contradicts the plan.
+void use_environment(const Environment& environment, plan::PlanSource& source, ConfigArguments& arguments) {
+  const auto print_ignored = [](std::string_view variable, const std::string& of_plan, std::string_view option) {
+    std::cerr << fmt::format(
+        "tidemark-cleanup: ${} is ignored, because the plan was written with {}. To override that, pass {}.\n",
+        variable, formats::escape_unprintable(of_plan), option);
+  };
+  const ConfigArguments filled = with_environment(arguments, environment);
+  if (source.url.empty() && source.config.empty()) {
+    arguments = filled;
+    return;
+  }
+  if (filled.has_url_from_environment && !source.url.empty() && !urls::has_all_hosts(source.url, filled.url))
+    print_ignored(kUrlVariable, urls::redact(source.url), "--url");
+  if (!filled.has_config_from_environment) return;
+  if (source.config.empty()) {
+    source.config = filled.config;
+    arguments.has_config_from_environment = true;
+  } else if (std::error_code ignored; !std::filesystem::equivalent(source.config, filled.config, ignored)) {
+    print_ignored(kConfigVariable, source.config, "--config");
+  }
 }
 
 // Returns " OPTION VALUE" for a shell, or an empty string for an empty value.
@@ -53,7 +83,12 @@ std::string plan_command_for(const ConfigArguments& arguments) {
 
 }  // namespace
 
-Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, const plan::PlanSource& source) {
+Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& options, const plan::PlanSource& of_plan) {
+  ConfigArguments given = options;
+  plan::PlanSource source = of_plan;
+  use_environment(Environment::read(), source, given);
+  const std::string file_name =
+      given.has_config_from_environment ? fmt::format("the file in ${}", kConfigVariable) : "the plan's configuration";
   auto arguments = given;
   const auto recorded = use_recorded_config(source, arguments);
   if (!recorded) return recorded.error();
@@ -67,19 +102,19 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
   if (arguments.url.empty() && arguments.config.empty() && !has_client_conf)
     return Error{Errc::kConfig, "no cluster is given, and no plan has a URL. Pass --url or --config."};
   const bool has_credentials = recorded->has_credentials();
-  Error other_server{Errc::kConfig, source.config +
-                                        ": the plan's configuration has credentials, which go only to its own "
-                                        "URL. To use another server, pass --config FILE and --url URL."};
+  Error other_server{Errc::kConfig, fmt::format("{}: {} has credentials, which go only to its own URL. To use another "
+                                                "server, pass --config FILE and --url URL.",
+                                                source.config, file_name)};
   if (has_credentials && !arguments.url.empty() && !urls::has_all_hosts(recorded->url, arguments.url))
     return other_server;
   if (!source.proxy_url.empty() && arguments.url == source.url && !given.overrides_config_key("clusters.0.proxy_url") &&
       given.config.empty()) {
     // Do not send configured credentials through a proxy that only the plan names, because a plan can be edited.
     if (has_credentials) {
-      return Error{Errc::kConfig,
-                   fmt::format("{}: the plan's configuration has credentials, but the proxy is only in the plan. To "
-                               "use it, pass --set {}",
-                               source.config, report::quote_for_shell("clusters.0.proxy_url=" + source.proxy_url))};
+      return Error{Errc::kConfig, fmt::format("{}: {} has credentials, but the proxy is only in the plan. To "
+                                              "use it, pass --set {}",
+                                              source.config, file_name,
+                                              report::quote_for_shell("clusters.0.proxy_url=" + source.proxy_url))};
     }
     arguments.sets.push_back("clusters.0.proxy_url=" + source.proxy_url);
   }
@@ -91,7 +126,7 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
   const bool has_own_bookies =
       given.overrides_config_key(".bookies.") || (!given.config.empty() && cluster.bookies != config::Bookies{});
   if (!has_own_bookies && !source.url.empty()) cluster.bookies = source.bookies;
-  return CleanupSettings{std::move(*settings), source};
+  return CleanupSettings{std::move(*settings), of_plan};
 }
 
 std::string CleanupSettings::compact_command(const std::string& audit_log) const {

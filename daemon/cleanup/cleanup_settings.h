@@ -14,7 +14,7 @@ struct CleanupSettings : ClusterSettings {
   // Combines the settings recorded in the plan (`source`) with the command line (`given`), which takes precedence.
   // Returns kConfig if the plan's configuration file is missing, or if credentials from that file would be sent to a
   // server that the file does not name.
-  static Result<CleanupSettings> load(const ConfigArguments& given, const plan::PlanSource& source);
+  static Result<CleanupSettings> load(const ConfigArguments& options, const plan::PlanSource& of_plan);
 
   // Returns the shell command that compacts this cluster's bookies without a plan. An empty `audit_log` is omitted.
   std::string compact_command(const std::string& audit_log) const;

@@ -7,14 +7,17 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <exception>
+#include <initializer_list>
 #include <iostream>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/manual.h"
 #include "base/units.h"
 #include "daemon/cli/commit.h"
+#include "daemon/cli/environment.h"
 #include "daemon/cli/output.h"
 #include "daemon/commands/commands.h"
 #include "report/text/table_layout.h"
@@ -23,7 +26,13 @@ namespace tidemark::daemon {
 namespace {
 
 constexpr std::size_t kHelpWidth = 80;
+constexpr const char* kCommonGroup = "Common";
 constexpr const char* kCredentialsGroup = "Credentials";
+
+// Lists the options that most users need at the start of the command's help. The others follow under "More options".
+void mark_as_common(CLI::App& command, std::initializer_list<const char*> names) {
+  for (const char* name : names) command.get_option(name)->group(kCommonGroup);
+}
 
 // Formats one entry of a list in the help. A label that reaches `column` gets a line of its own.
 std::string help_entry(const std::string& label, const std::string& description, std::size_t column) {
@@ -57,6 +66,7 @@ std::string help_text(const CLI::App& command) {
   std::string arguments;
   std::string options;
   std::string credentials;
+  std::string more_options;
   for (const auto* option : command.get_options()) {
     const auto label = help_label(*option);
     const auto entry = help_entry(label, option->get_description(), kOptionColumn);
@@ -66,7 +76,7 @@ std::string help_text(const CLI::App& command) {
     } else if (option->get_group() == kCredentialsGroup) {
       credentials += entry;
     } else {
-      options += entry;
+      (option->get_group() == kCommonGroup ? options : more_options) += entry;
       if (option->get_required()) usage += fmt::format(" {} {}", option->get_name(), option->get_type_name());
     }
   }
@@ -79,6 +89,7 @@ std::string help_text(const CLI::App& command) {
   add_list("Arguments", arguments);
   add_list("Options", options);
   add_list(kCredentialsGroup, credentials);
+  add_list("More options", more_options);
   return fmt::format("{}\n{}\n", text, command.get_footer());
 }
 
@@ -146,7 +157,7 @@ void add_credential_options(CLI::App& command, CredentialArguments& credentials)
 
 void add_url_argument(CLI::App& command, ConfigArguments& common) {
   add_nonempty_option(command, "url", "URL", common.url,
-                      "Web service URL of a broker or proxy, e.g. http://localhost:8080");
+                      "Web service URL of a broker or proxy, e.g. http://localhost:8080 (default: $TIDEMARK_URL)");
   add_credential_options(command, common.credentials);
 }
 
@@ -164,14 +175,27 @@ CLI::Option* add_prometheus_option(CLI::App& command, ConfigArguments& common) {
                              "Read inactivity and trends from the Prometheus that scrapes the cluster");
 }
 
+// Adds an option that stands for `--set KEY=VALUE`. Call it after adding --set. CLI11 processes options in the order of
+// their definition, and processing --set overwrites `common.sets`.
+CLI::Option* add_key_option(CLI::App& command, const char* name, const char* type, const char* key,
+                            ConfigArguments& common, const std::string& help) {
+  const auto store = [&common, key](const std::string& value) {
+    common.sets.push_back(fmt::format("{}={}", key, value));
+  };
+  return command.add_option_function<std::string>(name, store, help)->type_name(type);
+}
+
 void add_config_options(CLI::App& command, ConfigArguments& common) {
   add_nonempty_option(command, "--config,-c", "FILE", common.config,
-                      "YAML configuration file (default: /etc/tidemark/tidemark.yml)");
+                      "YAML configuration file (default: $TIDEMARK_CONFIG, or /etc/tidemark/tidemark.yml)");
   add_list_option(command, "--set", "KEY=VALUE", common.sets,
                   "Set a configuration key, e.g. detect.stuck_after=1h (repeatable)");
   command.add_flag_callback(
       "--verbose,-v", [&common] { common.sets.emplace_back("log.level=debug"); },
       "Log outgoing requests and state changes to standard error");
+  add_key_option(command, "--log.level", "LEVEL", "log.level", common,
+                 "Log only messages of this level or higher: debug, info, warning, error or off (default: info)");
+  add_key_option(command, "--log.format", "text|json", "log.format", common, "Format of log messages (default: text)");
 }
 
 CLI::Option* add_name_list_option(CLI::App& command, const char* name, const char* type,
@@ -184,8 +208,9 @@ void add_place_options(CLI::App& command, SelectionArguments& selection) {
                        "Include only this tenant; required for a tenant admin (repeatable)");
   add_name_list_option(command, "--namespace", "TENANT/NS", selection.namespaces,
                        "Include only this namespace (repeatable)");
-  add_name_list_option(command, "--topic", "TOPIC", selection.topics,
-                       "Include only this topic; write a scalable one as topic://TENANT/NS/NAME (repeatable)");
+  add_name_list_option(
+      command, "--topic", "TOPIC", selection.topics,
+      "Include only this topic, e.g. shop/orders/created; start a scalable topic with topic:// (repeatable)");
 }
 
 void add_selection_options(CLI::App& command, SelectionArguments& selection) {
@@ -212,8 +237,7 @@ CLI::Option* add_state_option(CLI::App& command, ConfigArguments& common,
                               const char* help =
                                   "Use the history and rules that `tidemark serve` saves in this directory (default: "
                                   "./state or /var/lib/tidemark)") {
-  const auto store = [&common](const std::string& path) { common.sets.push_back("state.path=" + path); };
-  return command.add_option_function<std::string>("--state", store, help)->type_name("DIR")->check(check_not_empty);
+  return add_key_option(command, "--state", "DIR", "state.path", common, help)->check(check_not_empty);
 }
 
 CLI::Option* add_daemon_option(CLI::App& command, ConfigArguments& common) {
@@ -224,10 +248,11 @@ CLI::Option* add_daemon_option(CLI::App& command, ConfigArguments& common) {
 }
 
 void add_listen_option(CLI::App& command, ConfigArguments& common, std::string_view default_address) {
-  const auto store = [&common](const std::string& address) { common.sets.push_back("listen=" + address); };
   const auto help =
       fmt::format("Address of the web UI, metrics and API; :PORT means 0.0.0.0:PORT (default: {})", default_address);
-  command.add_option_function<std::string>("--listen", store, help)->type_name("IP:PORT");
+  add_key_option(command, "--listen", "IP:PORT", "listen", common, help);
+  add_key_option(command, "--web.listen-address", "IP:PORT", "listen", common, "Same as --listen")
+      ->excludes("--listen");
 }
 
 void add_output_options(CLI::App& command, OutputArguments& output) {
@@ -304,7 +329,8 @@ void add_options(CLI::App& command, PlanArguments& plan) {
   add_daemon_option(command, plan.common)->excludes("--from");
   add_state_option(command, plan.common)->excludes("--from");
   add_list_option(command, "--include", "KIND,...", plan.include,
-                  "Also list these protected kinds, for approval: dead-letter, replicated (repeatable)")
+                  "Also list the subscriptions with these protections, for approval: dead_letter, maybe_replicated, or "
+                  "replicated, which includes maybe_replicated (repeatable)")
       ->delimiter(',');
   add_nonempty_option(command, "--what-if", "expire=TIME", plan.what_if,
                       "List the subscriptions that this expiration time would delete")
@@ -361,11 +387,15 @@ void add_options(CLI::App& command, DemoArguments& demo) {
 
 // Collects the user's arguments for reuse in suggested commands: after `scan URL --token-file t`, the suggested `plan`
 // command has the same URL and token file. Each subcommand gets only the options that it accepts. The arguments are
-// safe to print, because secrets are passed in files and are rejected in --set and in URLs.
-advice::Invocation collect_reusable_arguments(const CLI::App& command) {
+// safe to print, because secrets are passed in files and are rejected in --set and in URLs. Values from the environment
+// become arguments, so that a suggested command also works in another shell.
+advice::Invocation collect_reusable_arguments(const CLI::App& command, const ConfigArguments& common) {
   advice::Invocation invocation;
   for (const auto* other : command.get_parent()->get_subcommands({})) {
     auto& given = invocation.by_command[other->get_name()];
+    if (common.has_url_from_environment && other->get_option_no_throw("url") != nullptr)
+      given.push_back({"", common.url});
+    if (common.has_config_from_environment) given.push_back({"--config", common.config});
     for (const auto* option : command.get_options()) {
       const auto name = option->get_name();
       const CLI::Option* same = other->get_option_no_throw(name);
@@ -405,6 +435,7 @@ Exit status:
   4  The result is incomplete (status 1 takes precedence). For example:
      scan could not evaluate most topics, scan --strict missed at least one,
      or plan could not read a topic or finish a safety check)");
+  app.footer(fmt::format("{}\n\nThe reference is {}.", app.get_footer(), manual_page("docs/reference/commands.md")));
   add(app.get_subcommand("scan"), R"(
   tidemark scan http://localhost:8080
   tidemark scan https://pulsar:8443 --token-file token --ca-file ca.pem
@@ -449,6 +480,30 @@ It contains the names of hosts, topics, subscriptions and clients.)");
 While the demo serves, the commands that it prints work in a second terminal.)");
 }
 
+void mark_common_options(CLI::App& app) {
+  const auto mark = [&](const char* command, std::initializer_list<const char*> names) {
+    mark_as_common(*app.get_subcommand(command), names);
+  };
+  mark_as_common(app, {"--help", "--version"});
+  mark("serve", {"--config", "--listen", "--state", "--prometheus"});
+  mark("scan", {"--config", "--namespace", "--owner", "--group", "--format", "--all"});
+  mark("explain", {"--config", "--format"});
+  mark("plan", {"--config", "--namespace", "--owner", "--group", "--out"});
+  mark("check", {"--config", "--offline"});
+  mark("record", {"--namespace", "--out", "--for"});
+  mark("replay", {"--abandoned-after", "--format", "--all"});
+  mark("demo", {"--serve", "--listen"});
+}
+
+// Returns the variables that apply to the command. A recording needs no URL, and the demo has its own cluster.
+Environment environment_for(const CLI::App& command) {
+  if (command.get_name() == "demo") return {};
+  Environment environment = Environment::read();
+  const CLI::Option* recording = command.get_option_no_throw("--from");
+  if (command.get_name() == "replay" || (recording != nullptr && recording->count() > 0)) environment.url.clear();
+  return environment;
+}
+
 // Registers a subcommand. If it is selected, parsing runs it and stores its exit code in `status`.
 template <class Arguments>
 void add_command(CLI::App& app, int& status, const char* name, const char* help, const Arguments& defaults = {}) {
@@ -457,7 +512,9 @@ void add_command(CLI::App& app, int& status, const char* name, const char* help,
   add_config_options(command, arguments->common);
   add_options(command, *arguments);
   command.callback([&, arguments] {
-    if constexpr (requires { arguments->invocation; }) arguments->invocation = collect_reusable_arguments(command);
+    arguments->common = with_environment(arguments->common, environment_for(command));
+    if constexpr (requires { arguments->invocation; })
+      arguments->invocation = collect_reusable_arguments(command, arguments->common);
     status = run(*arguments);
   });
 }
@@ -525,6 +582,7 @@ int run_command_line(int argc, const char* const* argv, const DemoArguments& dem
   add_command<RecordArguments>(app, status, "record", "Save a cluster's API responses for replay");
   add_command<ReplayArguments>(app, status, "replay", "Analyze a recording offline");
   add_command<DemoArguments>(app, status, "demo", "Try Tidemark on a simulated cluster", demo_defaults);
+  mark_common_options(app);
   add_footers(app);
   try {
     parse_without_echoing_secrets(app, words);
@@ -593,9 +651,10 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
   add_nonempty_option(app, "--wait", "TIME", arguments.wait,
                       "How long to wait for the brokers to free storage (default: 30s, or 3m with --compact)");
   add_nonempty_option(app, "--url", "URL", arguments.common.url,
-                      "Web service URL (default: from the configuration, or else the plan)");
+                      "Web service URL (default: from --config, or else the plan's, or else $TIDEMARK_URL)");
   add_nonempty_option(app, "--cluster", "NAME", arguments.common.cluster, "Select a configured cluster by name or URL");
   add_config_options(app, arguments.common);
+  app.get_option("--config")->description("YAML configuration file (default: the plan's, or else $TIDEMARK_CONFIG)");
   auto* verbose = app.get_option("--verbose");
   verbose->description("Print every subscription and exact sizes, and log outgoing requests to standard error");
   add_daemon_option(app, arguments.common)
@@ -605,6 +664,7 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
   add_state_option(app, arguments.common,
                    "Check the history and rules that `tidemark serve` saves in this directory (default: the plan's)");
   add_credential_options(app, arguments.common.credentials);
+  mark_as_common(app, {"--apply", "--yes", "--approve", "--notice", "--max-removals", "--group", "--compact"});
   app.footer(R"(Examples:
   tidemark-cleanup plan.yaml
   tidemark-cleanup plan.yaml --apply --compact

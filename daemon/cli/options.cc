@@ -1,5 +1,7 @@
 #include "daemon/cli/options.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
@@ -14,6 +16,7 @@
 #include "config/load.h"
 #include "config/string_checks.h"
 #include "config/validation_errors.h"
+#include "daemon/cli/environment.h"
 #include "monitor/from_settings.h"
 #include "report/text/display_text.h"
 
@@ -135,26 +138,21 @@ void validate_shards(const config::Settings& settings, const ConfigArguments& co
   }
 }
 
-}  // namespace
-
-bool ConfigArguments::overrides_config_key(std::string_view part) const {
-  return std::ranges::any_of(sets,
-                             [&](const auto& assignment) { return assignment.find(part) < assignment.find('='); });
+// --set can move the credentials of a --config file to another server, because the user has then named both. A file
+// that only the environment names must not surprise the user in that way.
+Result<void> check_credentials_stay(const std::vector<config::Cluster>& in_file,
+                                    const std::vector<config::Cluster>& clusters) {
+  for (std::size_t i = 0; i < in_file.size(); ++i) {
+    const config::Cluster& configured = in_file[i];
+    if (!configured.has_credentials() || configured.url.empty() || urls::has_all_hosts(configured.url, clusters[i].url))
+      continue;
+    return Error{Errc::kConfig, "the configured credentials go only to " + urls::redact(configured.url) +
+                                    ". To send them to another server, also pass --config FILE"};
+  }
+  return {};
 }
 
-bool has_default_config() {
-  std::error_code ignored;
-  return std::filesystem::symlink_status(kDefaultConfigFile, ignored).type() != std::filesystem::file_type::not_found;
-}
-
-ConfigArguments with_default_config(ConfigArguments common) {
-  const bool has_url = !common.url.empty() || common.overrides_config_key("clusters.0.url");
-  const bool has_file = !common.config.empty() || !common.credentials.client_conf.empty();
-  if (!has_url && !has_file && has_default_config()) common.config = kDefaultConfigFile;
-  return common;
-}
-
-Result<config::Settings> load_settings(const ConfigArguments& common, bool need_cluster) {
+Result<config::Settings> load_and_validate(const ConfigArguments& common, bool need_cluster) {
   config::Settings settings;
   config::ValidationErrors errors;
   if (!common.config.empty()) {
@@ -162,6 +160,7 @@ Result<config::Settings> load_settings(const ConfigArguments& common, bool need_
     if (!loaded) return loaded.error();
     settings = std::move(*loaded);
   }
+  const std::vector<config::Cluster> in_file = settings.clusters;
   if (!common.url.empty()) {
     if (settings.clusters.size() > 1) {
       return Error{Errc::kConfig,
@@ -183,6 +182,9 @@ Result<config::Settings> load_settings(const ConfigArguments& common, bool need_
       errors.add(done.error(), assignment.substr(0, assignment.find('=')));
     }
   }
+  if (common.has_config_from_environment) {
+    if (auto unmoved = check_credentials_stay(in_file, settings.clusters); !unmoved) return unmoved.error();
+  }
   for (auto& cluster : settings.clusters) {
     if (!common.tenant.empty()) cluster.tenant = common.tenant;
     if (cluster.tenant.find('/') != std::string::npos)
@@ -196,11 +198,13 @@ Result<config::Settings> load_settings(const ConfigArguments& common, bool need_
     settings.restore.prometheus_url = common.prometheus;
   }
   if (settings.clusters.empty() && !errors.has_error_related_to("clusters")) {
-    const auto message = common.config.empty()
-                             ? "no cluster specified; pass a broker URL such as http://localhost:8080, or --config FILE"
-                             : common.config +
-                                   ": no cluster is configured; add one under 'clusters', or pass a broker URL (with "
-                                   "--url for tidemark-cleanup)";
+    const auto message =
+        common.config.empty()
+            ? "no cluster specified; pass a broker URL such as http://localhost:8080, or --config FILE, "
+              "or set TIDEMARK_URL"
+            : common.config +
+                  ": no cluster is configured; add one under 'clusters', or pass a broker URL (with "
+                  "--url for tidemark-cleanup)";
     errors.add({Errc::kConfig, message}, "clusters");
   }
   if (const auto& path = common.credentials.client_conf;
@@ -214,7 +218,37 @@ Result<config::Settings> load_settings(const ConfigArguments& common, bool need_
   if (need_cluster && !common.is_for_other_host) validate_shards(settings, common, errors, add);
   if (!errors.empty()) return errors.all();
   log::set_level(settings.log.level);
+  log::set_format(settings.log.format);
   return settings;
+}
+
+}  // namespace
+
+bool ConfigArguments::overrides_config_key(std::string_view part) const {
+  return std::ranges::any_of(sets,
+                             [&](const auto& assignment) { return assignment.find(part) < assignment.find('='); });
+}
+
+bool has_default_config() {
+  std::error_code ignored;
+  return std::filesystem::symlink_status(kDefaultConfigFile, ignored).type() != std::filesystem::file_type::not_found;
+}
+
+ConfigArguments with_default_config(ConfigArguments common) {
+  const bool has_url = !common.url.empty() || common.overrides_config_key("clusters.0.url");
+  const bool has_file = !common.config.empty() || !common.credentials.client_conf.empty();
+  if (!has_url && !has_file && has_default_config()) common.config = kDefaultConfigFile;
+  return common;
+}
+
+Result<config::Settings> load_settings(const ConfigArguments& common, bool need_cluster) {
+  Result<config::Settings> settings = load_and_validate(common, need_cluster);
+  if (settings) return settings;
+  // The command line does not show these values, so the user may not know where they come from.
+  std::string text = settings.error().text();
+  if (common.has_url_from_environment) text += fmt::format("\nThe URL is from ${}.", kUrlVariable);
+  if (common.has_config_from_environment) text += fmt::format("\nThe configuration file is from ${}.", kConfigVariable);
+  return Error{settings.error().code(), text};
 }
 
 Result<config::Cluster> chosen_cluster(const config::Settings& settings, const ConfigArguments& common) {

@@ -36,6 +36,8 @@ struct ConfigArguments {
   CredentialArguments credentials = {};
   std::vector<std::string> daemons = {};  // The values of --daemon.
   bool is_for_other_host = false;         // The settings are only validated, so this host's name selects no shard.
+  bool has_url_from_environment = false;  // see with_environment()
+  bool has_config_from_environment = false;
 
   // True if --set, or an option such as --state, assigns a configuration key whose name contains `part`.
   bool overrides_config_key(std::string_view part) const;
@@ -65,8 +67,8 @@ bool has_default_config();
 ConfigArguments with_default_config(ConfigArguments common);
 
 // Loads the configuration file, applies the URL, --client-conf, each --set and the credential flags in this order, and
-// validates the result. Sets the log level. The error lists all invalid keys. Commands that read a recording pass false
-// for `need_cluster`.
+// validates the result. Sets the log level and format. The error lists all invalid keys. Commands that read a recording
+// pass false for `need_cluster`.
 Result<config::Settings> load_settings(const ConfigArguments& common, bool need_cluster = true);
 
 // Returns the cluster selected by --cluster, which is optional if only one cluster is configured.

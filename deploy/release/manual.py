@@ -64,7 +64,7 @@ def read_command(launcher, words):
     summary, usage, *blocks = re.split(r"\n\n+", text.strip())
     usage = usage.removeprefix(f"Usage: {' '.join(words)} ")
     sections = {}
-    while blocks and (match := re.fullmatch(r"(?!Examples)(\w+):\n(.*)", blocks[0], re.S)):
+    while blocks and (match := re.fullmatch(r"(?!Examples|Exit status)([\w ]+):\n(.*)", blocks[0], re.S)):
         sections[match[1]] = [parse_entry(entry, usage) for entry in re.split(r"\n(?=  \S)", match[2])]
         blocks.pop(0)
     if "Options" not in sections:

@@ -31,8 +31,10 @@ const Choice<Compression> kCompressionChoices{{{"none", Compression::kNone}, {"g
 const Choice<log::Level> kLogLevelChoices{{{"debug", log::Level::kDebug},
                                            {"info", log::Level::kInfo},
                                            {"warning", log::Level::kWarning},
+                                           {"warn", log::Level::kWarning},
                                            {"error", log::Level::kError},
                                            {"off", log::Level::kOff}}};
+const Choice<log::Format> kLogFormatChoices{{{"text", log::Format::kText}, {"json", log::Format::kJson}}};
 
 // Makes --set reject a value of the configuration key `url` if the value contains credentials.
 Key mark_url_credentials_secret(Key url) {
@@ -200,6 +202,7 @@ std::vector<Key> other_section_keys() {
       row("memory.max_bytes", at(&Settings::memory, &Memory::max_bytes), SizeRange{41LL << 20, 1LL << 50}, "Approximate memory limit, at which Tidemark takes on no further topics or subscriptions; the state file may use half of it."),
       row("state.path", at(&Settings::state, &State::path), kFilePathType, "Directory in which history is saved, one file per cluster; if omitted, history is lost on restart."),
       row("log.level", at(&Settings::log, &Log::level), kLogLevelChoices, "Minimum severity of the log messages written to stderr."),
+      row("log.format", at(&Settings::log, &Log::format), kLogFormatChoices, "With `json`, each log message is one object with the fields `time`, `level`, `module` and `msg`."),
   };
 }
 // clang-format on

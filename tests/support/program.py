@@ -24,7 +24,8 @@ INCIDENT_DEMO = str(BUILD_DIR / "bin" / "incident_demo")  # tidemark, but its de
 SET_CLOCK = str(BUILD_DIR / "bin" / "libset_clock.so")
 FULL_REPORT = "/api/v1/findings?include=healthy"
 SANITIZED = bool(os.environ.get("TIDEMARK_SANITIZE"))
-os.environ.pop("PULSAR_TOKEN", None)  # keeps a developer's own token out of the tests
+for variable in ("PULSAR_TOKEN", "TIDEMARK_URL", "TIDEMARK_CONFIG"):
+    os.environ.pop(variable, None)  # keeps a developer's own token and cluster out of the tests
 os.environ["TIDEMARK_DAEMON"] = "none"  # and a developer's own daemon
 # By default ThreadSanitizer sets the exit code in an exit handler, which `tidemark serve` skips.
 os.environ.setdefault("TSAN_OPTIONS", "halt_on_error=1")

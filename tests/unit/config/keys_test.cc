@@ -26,8 +26,8 @@ std::string reference_row(const Key& key) {
 
 // Returns a valid value for `key` that differs from its default.
 std::string other_value(const Key& key) {
-  for (const auto* text : {"17s", "3d", "17MiB", "170MiB", "17", "0.5", "true", "false", "gzip", "debug", "batch_job",
-                           "http://x:1", "[::1]:1", "/x", "2026-12-31"}) {
+  for (const auto* text : {"17s", "3d", "17MiB", "170MiB", "17", "0.5", "true", "false", "gzip", "debug", "json",
+                           "batch_job", "http://x:1", "[::1]:1", "/x", "2026-12-31"}) {
     Settings settings;
     if (text != key.get({}, {}) && key.set(settings, {}, text)) return text;
   }
