@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/manual.h"
 #include "base/result.h"
 #include "base/text/escape.h"
 #include "cleanup/bookies/bookie_compactor.h"
@@ -112,7 +113,8 @@ BookieOutcome BookieSteps::compact() {
 BookieOutcome BookieSteps::report_after_removal() {
   if (bookies_.is_standalone()) return {};
   if (!bookies_.has_admin_api()) {
-    print_escaped("\nThe disk space returns only after a compaction; see docs/disk-full.md#compact-the-bookies.\n");
+    print_escaped("\nThe disk space returns only after a compaction; see " +
+                  manual_page("docs/disk-full.md#compact-the-bookies") + ".\n");
     return {};
   }
   const Result<void> read = bookies_.read_again();

@@ -6,6 +6,7 @@
 #include <functional>
 #include <set>
 
+#include "base/manual.h"
 #include "base/rounded.h"
 #include "base/text/display_text.h"
 #include "base/text/escape.h"
@@ -174,7 +175,8 @@ std::string missing_bookies_note(const BookieSet& bookies, bool is_dry_run) {
                     formats::escape_for_log(name));
   }
   if (text.empty() || !is_dry_run) return text;
-  return text + "While a bookie is missing, --yes starts no compaction; see docs/disk-full.md#compact-the-bookies.\n";
+  return text + "While a bookie is missing, --yes starts no compaction; see " +
+         manual_page("docs/disk-full.md#compact-the-bookies") + ".\n";
 }
 
 std::string compaction_preview(const BookieSet& bookies, const CompactionPreviewOptions& options) {

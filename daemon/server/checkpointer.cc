@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "base/manual.h"
 #include "base/units.h"
 #include "history/state_file/state_folder.h"
 #include "monitor/from_settings.h"
@@ -54,15 +55,16 @@ void log_restore(const std::string& path, const state_file::LoadedState& loaded,
   } else if (loaded.snapshot && loaded.snapshot->omitted > 0) {
     log::warning("state",
                  fmt::format("Restored only the history that fits in memory.max_bytes. To restore the rest, see "
-                             "docs/runbooks/daemon.md#tidemarklimitreached. {} omitted={} backup={}",
+                             "{}. {} omitted={} backup={}",
+                             manual_page("docs/runbooks/daemon.md#tidemarklimitreached"),
                              describe_snapshot(path, *loaded.snapshot, now), loaded.snapshot->omitted, backup));
   } else if (loaded.snapshot) {
     log::info("state", fmt::format("Restored history. {} clean_shutdown={}",
                                    describe_snapshot(path, *loaded.snapshot, now), !loaded.follows_crash));
   } else if (!other_file.empty()) {
     log::warning("state", fmt::format("No state file for this URL; starting without history. If the cluster's URL has "
-                                      "changed, see docs/upgrade.md#names. path={} other_file={}",
-                                      path, other_file));
+                                      "changed, see {}. path={} other_file={}",
+                                      manual_page("docs/upgrade.md#names"), path, other_file));
   } else {
     log::info("state", "No state file yet; the first poll will create it. path=" + path);
   }

@@ -11,6 +11,9 @@ mkdir -p build/image/empty # the Dockerfile copies it to create a folder that th
 
 tar -xzf "$2" -C "$root/usr/bin" --strip-components=1 --no-same-owner --wildcards --no-wildcards-match-slash \
   '*/tidemark' '*/tidemark-cleanup'
+# Messages name the pages of this manual.
+tar -xzf "$2" -C "$root/usr/share/doc/tidemark" --strip-components=1 --no-same-owner --wildcards \
+  --no-wildcards-match-slash '*/docs'
 cp config/service.yml "$root/etc/tidemark/tidemark.yml"
 cat "$sysroot"/usr/share/ca-certificates/mozilla/*.crt >"$root/etc/ssl/certs/ca-certificates.crt"
 echo 'tidemark:x:10001:10001::/nonexistent:/nonexistent' >"$root/etc/passwd"

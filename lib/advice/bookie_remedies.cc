@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "advice/risk.h"
+#include "base/manual.h"
 #include "base/text/display_text.h"
 #include "base/text/escape.h"
 #include "detector/bookie/garbage.h"
@@ -93,7 +94,8 @@ Remedy list_ledgers(const Situation& situation) {
 }
 
 Remedy list_orphan_ledgers(const Situation& situation) {
-  return {"List the orphan ledgers, and check them as in docs/runbooks/storage.md#orphan_ledgers.",
+  return {"List the orphan ledgers, and check them as in " +
+              manual_page("docs/runbooks/storage.md#tidemarkorphanledgers") + ".",
           situation.invocation.scan_with_ledger_list(
               "\n--format json\n| jq '.findings[] | select(.rule == \"orphan_ledgers\")'")};
 }
@@ -105,7 +107,8 @@ Remedy check_unread_space(const Situation& situation) {
 Remedy find_other_files() {
   return {
       "Run du on the bookies' ledger disks to find the data that is in no topic, but do not delete "
-      "BookKeeper's own files; to shrink its index or journal, see docs/bookie-files.md.",
+      "BookKeeper's own files; to shrink its index or journal, see " +
+          manual_page("docs/bookie-files.md") + ".",
       {},
       Effect::kStopsGrowth};
 }

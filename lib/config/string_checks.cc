@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "base/manual.h"
 #include "base/pattern.h"
 #include "base/syntax.h"
 #include "base/text.h"
@@ -145,8 +146,8 @@ Result<void> check_date_format(std::string_view text) {
 Result<void> check_rule_name(std::string_view text) {
   const std::optional<model::State> state = model::parse_state_name(text);
   if (model::parse_rule_name(text) || (state && is_finding(*state))) return {};
-  return invalid_string_error(
-      fmt::format("{} is not a rule or a cursor state; see docs/reference/rules.md for their names", in_quotes(text)));
+  return invalid_string_error(fmt::format("{} is not a rule or a cursor state; see {} for their names", in_quotes(text),
+                                          manual_page("docs/reference/rules.md")));
 }
 
 Result<void> check_shard_index(std::string_view text) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/manual.h"
 #include "base/units.h"
 
 namespace tidemark::monitor {
@@ -52,7 +53,7 @@ std::vector<std::string> access_notices(const inventory::ClusterState& state) {
   // An admin API request can make a broker load an unloaded topic. Report such loads unless the user asked for them.
   if (state.triggered_topic_loads > 0 && !state.options.load_topics) {
     notices.push_back("this run made the brokers load " + counted(state.triggered_topic_loads, "topic") +
-                      ", including system topics; see docs/reference/limits.md#topic-loads");
+                      ", including system topics; see " + manual_page("docs/reference/limits.md#topic-loads"));
   }
   return notices;
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "advice/remedy.h"
+#include "base/manual.h"
 #include "detector/rules/rule.h"
 #include "model/name_glob.h"
 #include "report/json.h"
@@ -87,7 +88,8 @@ http::ServerResponse search_findings(const monitor::PollResult& poll, Query& que
   const auto offset = query.count("offset", 0, std::numeric_limits<std::int32_t>::max());
   if (const auto error = query.error()) return error_response(400, *error);
   if (filter.has_rule && !filter.rule && !filter.state)
-    return error_response(404, "rule must be the name of a rule or cursor state; see docs/reference/rules.md");
+    return error_response(
+        404, "rule must be the name of a rule or cursor state; see " + manual_page("docs/reference/rules.md"));
   auto matches = finding_groups(*poll.evaluation, [&](const auto& finding) { return filter.matches(finding); });
   if (!group.empty()) std::erase_if(matches, [&](const FindingGroup& match) { return !is_about_group(match, group); });
   std::ranges::sort(matches, [](const FindingGroup& a, const FindingGroup& b) {

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/manual.h"
 #include "base/units.h"
 #include "model/results/totals.h"
 #include "model/snapshot.h"
@@ -90,11 +91,11 @@ void add_reached_limits(const PublishedCluster& cluster, MonitoringProblems& pro
          "Raise memory.max_bytes, and restart Tidemark."});
   }
   if (cluster.state_damage.omitted_histories > 0) {
-    problems.push_back(
-        {ProblemKind::kLimitReached,
-         fmt::format("The saved history of {} did not fit in memory at a start.",
-                     counted(cluster.state_damage.omitted_histories, "topic")),
-         "Raise memory.max_bytes, and restore the state file's backup as docs/runbooks/daemon.md describes."});
+    problems.push_back({ProblemKind::kLimitReached,
+                        fmt::format("The saved history of {} did not fit in memory at a start.",
+                                    counted(cluster.state_damage.omitted_histories, "topic")),
+                        "Raise memory.max_bytes, and restore the state file's backup as " +
+                            manual_page("docs/runbooks/daemon.md#tidemarklimitreached") + " describes."});
   }
   for (const auto& [kind, count] : cluster.findings_without_series) {
     const auto& [rule, severity] = kind;

@@ -7,6 +7,7 @@
 #include <thread>
 #include <utility>
 
+#include "base/manual.h"
 #include "base/rounded.h"
 #include "base/text/metrics_reader.h"
 #include "model/names.h"
@@ -241,8 +242,8 @@ Result<void> LiveTopic::sample(const std::string& name) {
   const Result<plan::MessageSample> found =
       api.wait_for(sample_messages(api.async_get(), positions.get(), from, policies_.version, &marks_));
   if (!found)
-    return found.error().at(
-        "cannot check for dead letters and delayed messages (see docs/cleanup-checks.md if this persists)");
+    return found.error().at("cannot check for dead letters and delayed messages (see " +
+                            manual_page("docs/cleanup-checks.md") + " if this persists)");
   partition.sample = *found;
   return {};
 }

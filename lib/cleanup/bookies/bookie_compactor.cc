@@ -6,6 +6,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/manual.h"
 #include "base/units.h"
 
 namespace tidemark::cleanup {
@@ -47,7 +48,8 @@ std::string explain_skipped_compaction(const BookieReading& before, const Bookie
   const auto collections = now.view.logs.collections.value_or(0) - before.view.logs.collections.value_or(0);
   if (collections < std::ssize(now.collectors)) {
     return "Garbage collection did not finish, probably because of a damaged entry log. Check the bookie's log. "
-           "Nothing repairs an entry log, so replace such a bookie; see docs/disk-full.md#a-damaged-entry-log.";
+           "Nothing repairs an entry log, so replace such a bookie; see " +
+           manual_page("docs/bookie-recovery.md#a-damaged-entry-log") + ".";
   }
   return "The bookie skipped the major compaction. Set forceAllowCompaction=true and isForceGCAllowWhenNoSpace=true in "
          "bookkeeper.conf, and restart one bookie at a time.";

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "base/manual.h"
 #include "detector/bookie/outage.h"
 #include "detector/constants.h"
 #include "poller/inventory/topology.h"
@@ -253,7 +254,8 @@ GuardResults BookieSet::removal_guards(bool plan_had_admin_api) const {
     return {
         GuardResult::unknown("The bookies were not checked, because their admin API is disabled or unreachable. If a "
                              "disk is over 90% full, a removal can start a compaction that stops writes or destroys "
-                             "messages; see docs/disk-full.md#with-the-helm-charts-settings.",
+                             "messages; see " +
+                                 manual_page("docs/disk-full.md#with-the-helm-charts-settings") + ".",
                              BlindSpot::kBookies)};
   }
   GuardResults guards{check_no_bookie_is_omitted()};
@@ -294,7 +296,8 @@ GuardResult BookieSet::earlier_compaction_guard(const BookieCompactor& next) con
   const auto unconfirmed = std::ranges::find_if(bookies_, &BookieCompactor::has_unconfirmed_earlier_compaction);
   if (unconfirmed == bookies_.end()) return GuardResult::safe();
   return GuardResult::unknown("the last compaction of " + unconfirmed->name() +
-                              " is not known to have succeeded; see docs/disk-full.md#compact-the-bookies");
+                              " is not known to have succeeded; see " +
+                              manual_page("docs/disk-full.md#compact-the-bookies"));
 }
 
 AllBookiesCheck BookieSet::check_before_compacting(const BookieCompactor& next) {

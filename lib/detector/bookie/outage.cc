@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/manual.h"
 #include "base/units.h"
 
 namespace tidemark::detector {
@@ -100,8 +101,9 @@ std::optional<results::Outage> find_outage(const model::Snapshot& snapshot, cons
                            "start or replace the missing bookies"};
   }
   if (!storage.may_omit_topics()) return std::nullopt;
-  return results::Outage{"Brokers cannot read unloaded topics while too many bookies are read-only.",
-                         "make the bookies writable as in docs/disk-full.md#if-topics-cannot-be-read"};
+  return results::Outage{
+      "Brokers cannot read unloaded topics while too many bookies are read-only.",
+      "make the bookies writable as in " + manual_page("docs/bookie-recovery.md#if-topics-cannot-be-read")};
 }
 
 }  // namespace tidemark::detector

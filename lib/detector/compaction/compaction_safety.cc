@@ -8,6 +8,7 @@
 #include <map>
 
 #include "base/lookup.h"
+#include "base/manual.h"
 #include "base/rounded.h"
 #include "base/units.h"
 #include "detector/bookie/garbage.h"
@@ -120,9 +121,10 @@ class CompactionSafetyRules {
       return {kUnknownRoom,
               fmt::format("A compaction might fill a disk, because the size of each ledger directory is unknown. Each "
                           "needs {} of disk size and {} of free space. To check that yourself, see "
-                          "docs/disk-full.md#several-ledger-directories.",
+                          "{}.",
                           size_text(limits_.peak_extra_bytes() / (1 - limits_.read_only_above)),
-                          size_text(recommended_free_bytes()))};
+                          size_text(recommended_free_bytes()),
+                          manual_page("docs/bookie-recovery.md#several-ledger-directories"))};
     }
     const auto max_rate = max_write_rate();
     if (max_rate && history_.written_bytes_per_second > *max_rate) {
@@ -367,7 +369,8 @@ std::string read_only_advice(const model::BookieView& bookie) {
         "writable now.",
         100 * limits.writable_below);
   }
-  return "The bookie is read-only although its disks have room. See docs/runbooks/bookies.md#bookie_read_only.";
+  return "The bookie is read-only although its disks have room. See " +
+         manual_page("docs/runbooks/bookies.md#tidemarkbookiereadonly") + ".";
 }
 
 std::vector<std::string> merge_bookie_notes(std::span<const BookieNote> notes) {

@@ -54,6 +54,8 @@ files=$(b mount "$container")
 check "writable paths" /var/lib/tidemark "$(find "$files" ! -type l \( -user 10001 -o -perm /022 \) -printf '/%P')"
 check "programs" "bin/busybox usr/bin/tidemark usr/bin/tidemark-cleanup" \
   "$(find "$files" -type f -perm /111 -printf '%P\n' | sort | xargs)"
+check "the manual that --help names" 1 \
+  "$(grep -c -m 1 '^# Commands' "$files$("$files/usr/bin/tidemark" --help | grep -o '/usr/share/doc/.*[.]md')")"
 check "CA certificates" 1 "$(grep -c -m 1 'BEGIN CERTIFICATE' "$files/etc/ssl/certs/ca-certificates.crt")"
 
 for program in tidemark tidemark-cleanup; do

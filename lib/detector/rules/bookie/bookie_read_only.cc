@@ -2,6 +2,7 @@
 // that it is writable.
 #include <fmt/format.h>
 
+#include "base/manual.h"
 #include "detector/bookie/disks.h"
 #include "detector/bookie/garbage.h"
 #include "detector/bookie/outage.h"
@@ -20,8 +21,11 @@ bool has_space_to_be_writable(const model::BookieView& bookie, const results::Bo
 // Returns the remedy for a bookie that is not read-only for lack of space, or an empty string.
 std::string_view remedy_despite_space(const model::BookieView& bookie, const results::BookieDisks& disks) {
   if (has_ample_space(bookie, disks)) {
-    return "Unless the bookie was drained on purpose, make it writable through its admin API, or restart it without "
-           "forceReadOnlyBookie; see docs/runbooks/bookies.md#tidemarkbookiereadonly.";
+    static const std::string kRemedy =
+        "Unless the bookie was drained on purpose, make it writable through its admin API, or restart it without "
+        "forceReadOnlyBookie; see " +
+        manual_page("docs/runbooks/bookies.md#tidemarkbookiereadonly") + ".";
+    return kRemedy;
   }
   if (has_space_to_be_writable(bookie, disks))
     return "Make the bookie writable through its admin API or restart it, and then free disk space.";
