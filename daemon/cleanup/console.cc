@@ -13,16 +13,34 @@
 #include "daemon/cli/progress_line.h"
 
 namespace tidemark::daemon {
+namespace {
+
+struct ConsoleState {
+  bool is_standard_output_reserved = false;
+  std::string last_error;
+};
+
+ConsoleState& console_state() {
+  static ConsoleState state;
+  return state;
+}
+
+}  // namespace
+
+void reserve_standard_output() { console_state().is_standard_output_reserved = true; }
+
+const std::string& last_printed_error() { return console_state().last_error; }
 
 void print_line(std::string_view line) { print_escaped(formats::escape_unprintable(line) + "\n"); }
 
 void print_escaped(std::string_view text) {
   erase_progress_line();
-  std::cout << text << std::flush;
+  (console_state().is_standard_output_reserved ? std::cerr : std::cout) << text << std::flush;
 }
 
 void print_error(const Error& error) {
   erase_progress_line();
+  console_state().last_error = error.text();
   std::cerr << "tidemark-cleanup: " << formats::escape_lines(error.text()) << "\n";
 }
 

@@ -10,12 +10,16 @@
 
 namespace tidemark::daemon {
 
+// Makes print_line() and print_escaped() use standard error from now on.
+void reserve_standard_output();
 // Escapes `line`, and prints it to standard output.
 void print_line(std::string_view line);
 // Prints lines that are already escaped to standard output.
 void print_escaped(std::string_view text);
 // Prints the error to standard error.
 void print_error(const Error& error);
+// Returns the text of the last error that print_error() has printed, or an empty string.
+const std::string& last_printed_error();
 
 // Shows a progress bar for work on subscriptions while it exists, if standard error is a terminal.
 class SubscriptionProgress {

@@ -34,6 +34,7 @@
 #include "daemon/cleanup/removal_text.h"
 #include "daemon/cleanup/review.h"
 #include "daemon/cleanup/rule_watcher.h"
+#include "daemon/cleanup/run_record.h"
 #include "daemon/cli/admin_session.h"
 #include "daemon/cli/command_line.h"
 #include "daemon/cli/output.h"
@@ -125,6 +126,12 @@ class Cleanup {
   }
 
   bool has_failed_keep() const { return keeps_.has_failed(); }
+
+  RunRecord record() const {
+    const std::vector<plan::MemberNotice> notices =
+        arguments_.apply ? notices_.remaining() : notices_.members(approvals_);
+    return {!arguments_.apply, plan_.removals(), approvals_, outcomes_, notices, freed_};
+  }
 
   // Runs the cleanup and returns the exit code. `wait` is the longest time to wait for the brokers to delete ledgers.
   // An error means that nothing was removed or compacted.
@@ -258,6 +265,7 @@ class Cleanup {
       if (!logged) summary.stopped = logged.error();
     }
     if (summary.removed > 0) wait_for_ledger_deletion(summary.storage, wait);
+    freed_ = summary.storage.freed();
     if (interrupted || summary.stopped) print_freed_storage(summary);
     if (report_early_stop(summary)) return kExitIncomplete;
     print_escaped(prevention_advice(plan_, approvals_, outcomes_, settings_));
@@ -301,8 +309,7 @@ class Cleanup {
   // If the removals have stopped early, prints why and how to continue, and returns true.
   bool report_early_stop(const cleanup::ExecuteSummary& summary) const {
     if (!interrupted && !summary.stopped) return false;
-    const std::string reason = interrupted ? "interrupted" : summary.stopped->text();
-    std::cerr << "tidemark-cleanup: " << formats::escape_unprintable(reason) << "\n";
+    print_error(interrupted ? Error{Errc::kCancelled, "interrupted"} : *summary.stopped);
     print_last_command("Run the command again to continue:", repeat_command(arguments_.yes));
     return true;
   }
@@ -472,6 +479,7 @@ class Cleanup {
   cleanup::CompactionContext context_;
   ShownRisks risks_;
   NoticeSteps notices_;
+  std::optional<model::FreedStorage> freed_;
   std::optional<model::FreedStorage> confirmed_frees_;  // what the confirmation has predicted
   std::optional<BookieSteps> bookies_;                  // set by find_bookies()
   bool has_unseen_bookie_caution_ = false;
@@ -479,7 +487,17 @@ class Cleanup {
   Outcomes outcomes_;  // of the approved removals, or of all if previews_whole_plan()
 };
 
-// Runs tidemark-cleanup and returns its exit code. An error means that nothing was removed or compacted.
+// Prints the error, if any, and with --format json the result. Returns the exit code.
+int report_result(const CleanupArguments& arguments, const Result<int>& status, const RunRecord& record) {
+  if (!status) print_error(status.error());
+  const int exit_code = status ? *status : exit_code_for_error(status.error());
+  if (arguments.format == "json")
+    std::cout << run_record_json(record, exit_code, exit_code == kClean ? "" : last_printed_error()) << std::endl;
+  return exit_code;
+}
+
+// Runs tidemark-cleanup and returns its exit code. An error means that nothing was removed or compacted, and that no
+// result was reported yet.
 Result<int> run_cleanup(const CleanupArguments& arguments) {
   if (arguments.plan.empty() && !arguments.compact)
     return Error{Errc::kConfig, "a plan or --compact is required; see tidemark-cleanup --help"};
@@ -522,10 +540,10 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
       !arguments.keep.empty() && !arguments.compact && approvals.approved_among(file->plan().removals()).empty();
   if (!is_fresh && !asks_only_for_keeps) status = is_fresh.error();
   if (is_fresh && !arguments.keeps_only) status = run.run(*wait);
-  if (!run.has_failed_keep()) return status;
+  if (!run.has_failed_keep()) return report_result(arguments, status, run.record());
   if (!status) print_error(status.error());
   print_error({Errc::kIo, "not every keep was stored in Pulsar, so a later cleanup can remove those subscriptions"});
-  return kExitIncomplete;
+  return report_result(arguments, kExitIncomplete, run.record());
 }
 
 }  // namespace
@@ -535,10 +553,9 @@ int main(int argc, char** argv) try {
   namespace program = tidemark::daemon;
   program::CleanupArguments arguments;
   if (const auto status = program::parse_cleanup_command_line(argc, argv, arguments)) return *status;
+  if (arguments.format == "json") program::reserve_standard_output();
   const auto status = program::run_cleanup(arguments);
-  if (status) return *status;
-  program::print_error(status.error());
-  return program::exit_code_for_error(status.error());
+  return status ? *status : program::report_result(arguments, status, {.is_dry_run = !arguments.apply});
 } catch (const std::exception& error) {
   std::cerr << "tidemark-cleanup: internal error: " << error.what() << std::endl;
   return tidemark::daemon::kExitIncomplete;

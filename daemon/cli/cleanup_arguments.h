@@ -28,6 +28,7 @@ struct CleanupArguments {
   double rate = 100;           // maximum removals per second
   std::string max_age = "7d";  // an older plan is refused
   std::string wait;            // how long to wait for ledger deletion; if empty, the default depends on `compact`
+  std::string format = "text";
   std::string audit_log;
   std::vector<std::string> as_given;  // the words after the program's name, for printing the command again
 };

@@ -623,6 +623,8 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
                       "Announce the approved groups, and remove only the members that were announced at least this "
                       "long ago, such as 30d. Needs a daemon's history")
       ->needs("plan");
+  add_format_option(app, {"text", "json"}, arguments.format,
+                    "Output format; with json, the text goes to standard error (default: text)");
   app.add_option("--max-removals", arguments.max_removals, "Change nothing if more than N subscriptions are due")
       ->type_name("N")
       ->check(CLI::Range(0, INT32_MAX).description(""))
