@@ -94,16 +94,12 @@ broker:
           trap 'kill $pid $! 2>/dev/null; wait; exit 0' TERM INT
           trap 'kill $pid' USR1
           while true; do
-            loaded=$(cat "$config" 2>/dev/null)
             tidemark serve --config "$config" --set "clusters.0.shards=$SHARDS" --set "clusters.0.shard=$POD_INDEX" &
             pid=$!
-            while sleep 5 & wait $!; kill -0 "$pid" 2>/dev/null; do
-              current=$(cat "$config" 2>/dev/null)
-              [ "$current" = "$loaded" ] || kill -HUP "$pid"
-              loaded=$current
-            done
-            wait "$pid"
-            echo "Restarting Tidemark. exit_code=$?" >&2
+            # A signal also ends `wait`, so wait again until Tidemark has exited.
+            while wait "$pid"; code=$?; kill -0 "$pid" 2>/dev/null; do :; done
+            echo "Restarting Tidemark. exit_code=$code" >&2
+            sleep 5 & wait $!
           done
       env:
         # Number of broker pods that divide the namespaces between them. It must not exceed the number of brokers.
