@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Generates the chart's values schema and the plain manifests in deploy/kubernetes.
 
-Run it after changing the chart or a configuration key. The schema of `config` comes from docs/reference/configuration.md.
+Run it after changing the chart or a configuration key. The schema of `config` comes from docs/reference/configuration.md,
+and the keys that need no new pod come from lib/config/reload.cc.
 Needs PyYAML.
 """
 
@@ -82,6 +83,12 @@ def config_keys():
     ]
 
 
+def reloadable_prefixes():
+    """Returns the beginnings of the configuration keys that a running daemon can apply."""
+    source = (ROOT / "lib/config/reload.cc").read_text()
+    return re.findall(r'^ *"(.+?)",', re.search(r"kReloadablePrefixes = .*?\}\);", source, re.S)[0], re.M)
+
+
 def key_schema(name, kind):
     if kind.endswith(", or auto"):
         number = key_schema(name, kind.removesuffix(", or auto"))
@@ -127,6 +134,7 @@ def require_defaults(schema, defaults):
 
 
 def values_schema():
+    names = array({**LINE, "minLength": 1})
     secret_key = record(name=NAME, key=matching(r"[\w.-]+"))
     credential = {**secret_key, "required": ["name", "key"]}
     selector = fields(
@@ -143,6 +151,7 @@ def values_schema():
         "$schema": "http://json-schema.org/draft-07/schema#",
         "$comment": NOTICE,
         **record(
+            enabled=BOOLEAN,
             image=record(
                 repository=matching(r"|([\w.:-]+/)*[a-z0-9._-]+"),
                 tag=IMAGE_TAG,
@@ -191,6 +200,29 @@ def values_schema():
             replicaCount={},  # validate.yaml rejects them with an explanation.
             config=config_schema(),
             persistence=record(enabled=BOOLEAN, size=matching(r"[0-9]+(\.[0-9]+)?[MGT]i?"), storageClass=NAME),
+            cleanup=record(
+                enabled=BOOLEAN,
+                groups=names,
+                tenants=names,
+                namespaces=array(matching(r"[^/\s]+(/[^/\s]+){1,2}")),
+                topics=names,
+                owners=names,
+                notice=DURATION,
+                maxRemovals={**integer(0, 2**31 - 1), "type": ["integer", "null"]},
+                dryRun=BOOLEAN,
+                schedule={**LINE, "minLength": 1},
+                timeZone=LINE,
+                suspend=BOOLEAN,
+                timeout=DURATION,
+                pulsar=record(tokenSecret=secret_key, oauth2KeySecret=secret_key, clientCertSecret=record(name=NAME)),
+                daemon=record(
+                    username=LINE, passwordSecret=secret_key, clientCertSecret=record(name=NAME), caSecret=secret_key
+                ),
+                auditLogClaim=NAME,
+                resources=record(requests=resources, limits=resources),
+                maxMemory={**SIZE, "pattern": f"^$|{SIZE['pattern']}"},
+                podAnnotations=STRING_MAP,
+            ),
             monitoring=record(
                 operator={"enum": ["auto", "prometheus", "victoriametrics", "none"]},
                 interval=DURATION,
@@ -225,6 +257,7 @@ def values_schema():
             serviceAccount=record(
                 create=BOOLEAN, name=NAME, annotations=STRING_MAP, automountServiceAccountToken=BOOLEAN
             ),
+            nameOverride={**matching("|[a-z]([a-z0-9-]*[a-z0-9])?"), "maxLength": 63},
             fullnameOverride=matching("|[a-z]([a-z0-9-]*[a-z0-9])?"),
             commonLabels=STRING_MAP,
             podLabels=STRING_MAP,
@@ -237,6 +270,7 @@ def values_schema():
             extraVolumeMounts=array(fields("mountPath name readOnly subPath")),
             extraEnv=array(record(name=STRING, value=STRING, valueFrom=OBJECT)),
             extraContainers=array({**OBJECT, "required": ["name", "image"]}),
+            extraManifests=array({"type": ["object", "string"]}),
             **{"global": OBJECT},
         ),
     }  # Helm passes `global` to every subchart.
@@ -253,12 +287,18 @@ def format_json(value, indent=""):
 def schema_files():
     """Yields (path, text) of the files against which the chart validates its values."""
     schema = require_defaults(values_schema(), yaml.safe_load((CHART / "values.yaml").read_text()))
+    schema["required"].remove("cleanup")  # `helm upgrade --reuse-values` does not add the defaults of a newer chart.
     yield CHART / "values.schema.json", format_json(schema) + "\n"
     ranges = f"# {NOTICE} Ranges of durations and sizes, which JSON Schema cannot express.\n"
     for key, default, kind in config_keys():
         if "[]" not in key and (match := re.fullmatch(r"(?:duration|size) from (\S+) to (\S+)", kind)):
             ranges += f"{key}: {{min: {match[1]}, max: {match[2]}, default: {default}}}\n"
     yield CHART / "files/ranges.yaml", ranges
+    reloadable = yaml.safe_dump({"prefixes": reloadable_prefixes()})
+    yield (
+        CHART / "files/reloadable.yaml",
+        f"# {NOTICE} The keys that the daemon applies without a restart.\n{reloadable}",
+    )
 
 
 def manifest_files():

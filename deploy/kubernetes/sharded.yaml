@@ -42,7 +42,7 @@ metadata:
 spec:
   clusterIP: None
   selector:
-    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/name: "tidemark"
     app.kubernetes.io/instance: "tidemark"
     app.kubernetes.io/component: server
   ports:
@@ -61,7 +61,7 @@ metadata:
 spec:
   type: ClusterIP
   selector:
-    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/name: "tidemark"
     app.kubernetes.io/instance: "tidemark"
     app.kubernetes.io/component: server
     statefulset.kubernetes.io/pod-name: tidemark-0
@@ -81,7 +81,7 @@ metadata:
 spec:
   type: ClusterIP
   selector:
-    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/name: "tidemark"
     app.kubernetes.io/instance: "tidemark"
     app.kubernetes.io/component: server
     statefulset.kubernetes.io/pod-name: tidemark-1
@@ -101,7 +101,7 @@ metadata:
 spec:
   type: ClusterIP
   selector:
-    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/name: "tidemark"
     app.kubernetes.io/instance: "tidemark"
     app.kubernetes.io/component: server
     statefulset.kubernetes.io/pod-name: tidemark-2
@@ -125,7 +125,7 @@ spec:
   podManagementPolicy: Parallel
   selector:
     matchLabels:
-      app.kubernetes.io/name: tidemark
+      app.kubernetes.io/name: "tidemark"
       app.kubernetes.io/instance: "tidemark"
       app.kubernetes.io/component: server
   template:

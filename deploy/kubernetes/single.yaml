@@ -41,7 +41,7 @@ metadata:
 spec:
   clusterIP: None
   selector:
-    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/name: "tidemark"
     app.kubernetes.io/instance: "tidemark"
     app.kubernetes.io/component: server
   ports:
@@ -60,7 +60,7 @@ metadata:
 spec:
   type: ClusterIP
   selector:
-    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/name: "tidemark"
     app.kubernetes.io/instance: "tidemark"
     app.kubernetes.io/component: server
     statefulset.kubernetes.io/pod-name: tidemark-0
@@ -84,7 +84,7 @@ spec:
   podManagementPolicy: Parallel
   selector:
     matchLabels:
-      app.kubernetes.io/name: tidemark
+      app.kubernetes.io/name: "tidemark"
       app.kubernetes.io/instance: "tidemark"
       app.kubernetes.io/component: server
   template:

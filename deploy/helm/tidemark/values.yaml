@@ -1,3 +1,12 @@
+# For a parent chart whose dependency has `condition: tidemark.enabled`.
+# enabled: true
+
+# global:
+#   # Replaces the registry in image.repository, for example with a mirror.
+#   imageRegistry: mirror.example.com
+#   # Added to imagePullSecrets.
+#   imagePullSecrets: [mirror]
+
 image:
   # Required. No image is published; docs/kubernetes.md shows how to build and push one.
   repository: ""
@@ -102,6 +111,7 @@ mode: single
 # shards: 3
 
 # Any key of docs/reference/configuration.md except clusters, listen, web and state.
+# The running pod reloads changed silences, owners and thresholds. A key that needs a restart replaces the pod.
 config:
   # Recommended: read history from the Prometheus that scrapes Pulsar. With the official Pulsar chart, set
   # pulsar.helmRelease instead.
@@ -126,6 +136,62 @@ persistence:
   size: 1Gi
   # If empty, the default storage class is used.
   storageClass: ""
+
+# A CronJob that announces the listed groups, and removes them with their unread messages once the notice period has passed.
+# See docs/kubernetes.md#clean-up-on-a-schedule.
+cleanup:
+  enabled: false
+  # Required. Values for `tidemark-cleanup --approve`: groups as a scan prints them, such as storefront-*, or exact names.
+  groups: []
+  # Limit the cleanup like the options of `tidemark plan`. If all four are empty, it covers the whole cluster.
+  tenants: []
+  namespaces: []
+  topics: []
+  owners: []
+  # Time between the announcement and the removal.
+  notice: 30d
+  # If more subscriptions are due, the job fails and changes nothing. There is no limit by default.
+  # maxRemovals: 1000
+  # Only log what a run would announce and remove.
+  dryRun: false
+  schedule: "0 3 * * *"
+  # Such as Europe/Berlin. If empty, the time zone of the Kubernetes controller manager applies.
+  timeZone: ""
+  suspend: false
+  # Kubernetes stops a job that has not finished after this time.
+  timeout: 6h
+  # Existing Secrets with credentials of a superuser or tenant admin, which only the job gets.
+  # If all three are empty, the job uses the daemon's credentials.
+  pulsar:
+    tokenSecret:
+      name: ""
+      key: TOKEN
+    # Used with the issuer, audience and scope in pulsar.oauth2.
+    oauth2KeySecret:
+      name: ""
+      key: key.json
+    clientCertSecret:
+      name: ""
+  # The job's login for Tidemark's own port. Needed only with web.configSecret.
+  daemon:
+    username: ""
+    passwordSecret:
+      name: ""
+      key: password
+    # Existing Secret of type kubernetes.io/tls.
+    clientCertSecret:
+      name: ""
+    # The CA of the port's certificate. The name defaults to that of web.tlsSecret.
+    caSecret:
+      name: ""
+      key: ca.crt
+  # Existing PersistentVolumeClaim for the audit log. If empty, the job uses the volume of the first pod, and runs on that pod's node.
+  auditLogClaim: ""
+  # If empty, the job has the daemon's `resources` and config.memory.max_bytes. Raise both if it reads the topics of several shards.
+  resources: {}
+  maxMemory: ""
+  # The job's pods get these instead of the top-level podAnnotations.
+  podAnnotations: {}
 
 monitoring:
   # prometheus:      create a PodMonitor and a PrometheusRule.
@@ -196,6 +262,9 @@ serviceAccount:
   # Tidemark does not use the Kubernetes API. Enable this only for a container in extraContainers.
   automountServiceAccountToken: false
 
+# Replaces "tidemark" in the names of the objects and in the label app.kubernetes.io/name. An upgrade cannot change it.
+nameOverride: ""
+# Replaces the base name of the objects.
 fullnameOverride: ""
 # Labels for the pods and for every object of the chart. They cannot replace the chart's own labels.
 commonLabels: {}
@@ -212,3 +281,5 @@ extraVolumeMounts: []
 extraEnv: []
 # Additional containers in each Tidemark pod, such as a login proxy.
 extraContainers: []
+# Additional objects, such as an ExternalSecret, as maps or strings. Each is a template, which can use {{ .Release.Name }}.
+extraManifests: []

@@ -1,12 +1,17 @@
+{{- define "tidemark.name" -}}
+{{ .Values.nameOverride | default "tidemark" }}
+{{- end }}
+
 {{/* Base name of all objects. A StatefulSet with a name above 52 characters cannot create pods. */}}
 {{- define "tidemark.fullname" -}}
-{{- $name := contains "tidemark" .Release.Name | ternary .Release.Name (printf "%s-tidemark" .Release.Name) -}}
+{{- $app := include "tidemark.name" . -}}
+{{- $name := contains $app .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name $app) -}}
 {{- .Values.fullnameOverride | default $name | trunc 52 | trimSuffix "-" -}}
 {{- end }}
 
-{{/* Selects all pods of the release, including the test pod. */}}
+{{/* Selects all pods of the release, including the test pod and the cleanup's pods. */}}
 {{- define "tidemark.releaseLabels" -}}
-app.kubernetes.io/name: tidemark
+app.kubernetes.io/name: {{ include "tidemark.name" . | quote }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
@@ -14,6 +19,17 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- define "tidemark.selectorLabels" -}}
 {{ include "tidemark.releaseLabels" . }}
 app.kubernetes.io/component: server
+{{- end }}
+
+{{/* Selects the pods of the CronJob. */}}
+{{- define "tidemark.cleanupLabels" -}}
+{{ include "tidemark.releaseLabels" . }}
+app.kubernetes.io/component: cleanup
+{{- end }}
+
+{{/* Not empty if the CronJob is enabled. After `helm upgrade --reuse-values`, the whole section can be missing. */}}
+{{- define "tidemark.hasCleanup" -}}
+{{ if (.Values.cleanup).enabled }}true{{ end }}
 {{- end }}
 
 {{/* Default labels of every object. */}}
@@ -36,7 +52,7 @@ annotations:
 {{- end }}
 {{- end }}
 
-{{/* The service account of the server and the test pod. */}}
+{{/* The service account of all pods. */}}
 {{- define "tidemark.serviceAccountName" -}}
 {{ .Values.serviceAccount.name | default (.Values.serviceAccount.create | ternary (include "tidemark.fullname" .) "default") }}
 {{- end }}
@@ -157,23 +173,64 @@ web:
 {{- end }}
 
 {{/*
-The variable that makes the commands in a shard's pod ask all shards. A protected port needs a login that the chart does not have.
+One line for each value of a configuration whose change needs a restart.
+Arguments: value, key (such as clusters[].url, empty at the top), and prefixes (of the keys that a reload applies).
 */}}
-{{- define "tidemark.daemonEnv" -}}
-{{- $isSetByUser := false }}
-{{- range .Values.extraEnv }}{{ if eq .name "TIDEMARK_DAEMON" }}{{ $isSetByUser = true }}{{ end }}{{ end }}
-{{- if and (eq .Values.mode "sharded") (not .Values.web.configSecret.name) (not $isSetByUser) }}
-{{- $name := include "tidemark.fullname" . }}
-{{- $urls := list }}
-{{- range until (include "tidemark.replicas" . | int) }}{{ $urls = append $urls (printf "http://%s-%d.%s:10920" $name . $name) }}{{ end }}
-- name: TIDEMARK_DAEMON
-  value: {{ join "," $urls | quote }}
+{{- define "tidemark.restartValues" -}}
+{{- $at := . }}
+{{- if kindIs "map" .value }}
+  {{- range $name, $child := .value }}
+    {{- $key := empty $at.key | ternary $name (print $at.key "." $name) }}
+    {{- include "tidemark.restartValues" (dict "value" $child "key" $key "prefixes" $at.prefixes) }}
+  {{- end }}
+{{- else if kindIs "slice" .value }}
+  {{- range $index, $child := .value }}
+    {{- with include "tidemark.restartValues" (dict "value" $child "key" (print $at.key "[]") "prefixes" $at.prefixes) }}{{ $index }}: {{ . }}{{ end }}
+  {{- end }}
+{{- else if not (kindIs "invalid" .value) }}
+  {{- $isReloadable := false }}
+  {{- range .prefixes }}{{ if hasPrefix . $at.key }}{{ $isReloadable = true }}{{ end }}{{ end }}
+  {{- if not $isReloadable }}{{ printf "%s=%s\n" .key (toJson .value) }}{{ end }}
 {{- end }}
 {{- end }}
 
-{{/* Container fields shared by the server and the test pod. Ends with volumeMounts, so that callers can append to it. */}}
+{{/* The URLs of all server pods, separated by commas. Arguments: root and scheme. */}}
+{{- define "tidemark.daemonUrls" -}}
+{{- $name := include "tidemark.fullname" .root }}
+{{- if eq .root.Values.mode "sharded" }}
+  {{- range $shard := until (include "tidemark.replicas" .root | int) }}
+    {{- if $shard }},{{ end }}{{ $.scheme }}://{{ $name }}-{{ $shard }}.{{ $name }}:10920
+  {{- end }}
+{{- else }}{{ .scheme }}://{{ $name }}:10920
+{{- end }}
+{{- end }}
+
+{{/* Not empty if extraEnv names the daemons. */}}
+{{- define "tidemark.hasOwnDaemonEnv" -}}
+{{ range .Values.extraEnv }}{{ if eq .name "TIDEMARK_DAEMON" }}true{{ end }}{{ end }}
+{{- end }}
+
+{{/*
+The variable that makes the commands in a shard's pod ask all shards. A protected port needs a login that the pod does not have.
+*/}}
+{{- define "tidemark.daemonEnv" -}}
+{{- if and (eq .Values.mode "sharded") (not .Values.web.configSecret.name) (not (include "tidemark.hasOwnDaemonEnv" .)) }}
+- name: TIDEMARK_DAEMON
+  value: {{ include "tidemark.daemonUrls" (dict "root" . "scheme" "http") | quote }}
+{{- end }}
+{{- end }}
+
+{{/* image.repository in global.imageRegistry. As in Docker, a first part with a dot or a port is a registry, and so is localhost. */}}
+{{- define "tidemark.imageRepository" -}}
+{{- with (.Values.global).imageRegistry }}
+  {{- trimSuffix "/" . }}/{{ regexReplaceAll `^([^/]*[.:][^/]*|localhost)/` $.Values.image.repository "" }}
+{{- else }}{{ .Values.image.repository }}
+{{- end }}
+{{- end }}
+
+{{/* Container fields shared by all pods. Ends with volumeMounts, so that callers can append to it. */}}
 {{- define "tidemark.container" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag | toString | default .Chart.AppVersion }}"
+image: "{{ include "tidemark.imageRepository" . }}:{{ .Values.image.tag | toString | default .Chart.AppVersion }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 {{ pick .Values "resources" "securityContext" | toYaml }}
 {{- with concat (include "tidemark.daemonEnv" . | fromYamlArray) (.Values.extraEnv | default list) }}
@@ -189,14 +246,24 @@ volumeMounts:
   {{- end }}
 {{- end }}
 
-{{/* Pod fields shared by the server and the test pod. Ends with volumes, so that callers can append to it. */}}
+{{/*
+Pod fields shared by all pods. Ends with volumes, so that callers can append to it.
+The context can also have configMap (a name), and secretFiles (more files in /etc/tidemark, as {PATH: {name, key}}).
+*/}}
 {{- define "tidemark.pod" -}}
 serviceAccountName: {{ include "tidemark.serviceAccountName" . | quote }}
 automountServiceAccountToken: {{ .Values.serviceAccount.automountServiceAccountToken | default false }}
 enableServiceLinks: false
 securityContext:
   {{- toYaml .Values.podSecurityContext | nindent 2 }}
-{{- range $key, $value := pick .Values "imagePullSecrets" "priorityClassName" "nodeSelector" "tolerations" "affinity" }}
+{{- $pullSecrets := .Values.imagePullSecrets | default list }}
+{{- range (.Values.global).imagePullSecrets }}
+  {{- $pullSecrets = append $pullSecrets (kindIs "string" . | ternary (dict "name" .) .) }}
+{{- end }}
+{{- with $pullSecrets }}
+imagePullSecrets: {{ uniq . | toJson }}
+{{- end }}
+{{- range $key, $value := pick .Values "priorityClassName" "nodeSelector" "tolerations" "affinity" }}
 {{- if $value }}
 {{ dict $key $value | toYaml }}
 {{- end }}
@@ -206,14 +273,14 @@ volumes:
     projected:
       sources:
         - configMap:
-            name: {{ include "tidemark.fullname" . }}
+            name: {{ .configMap | default (include "tidemark.fullname" .) }}
         {{- $web := .Values.web }}
         {{- $files := dict "token" .Values.pulsar.tokenSecret "ca.crt" .Values.pulsar.caSecret "oauth2.json" .Values.pulsar.oauth2.keySecret "web.yml" $web.configSecret "client-ca.crt" $web.clientCaSecret }}
         {{- range list "tls.crt" "tls.key" }}
         {{- $_ := set $files . (dict "name" $web.tlsSecret.name "key" .) }}
         {{- $_ := set $files (print "pulsar-" .) (dict "name" $.Values.pulsar.clientCertSecret.name "key" .) }}
         {{- end }}
-        {{- range $path, $secret := $files }}
+        {{- range $path, $secret := merge $files (.secretFiles | default dict) }}
         {{- if $secret.name }}
         - secret:
             name: {{ quote $secret.name }}

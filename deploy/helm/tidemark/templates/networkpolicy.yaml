@@ -16,19 +16,22 @@ spec:
         {{- end }}
       from:
         {{- toYaml .Values.networkPolicy.ingressFrom | nindent 8 }}
-    {{- /* The commands in a shard's pod ask the other shards. */}}
-    {{- $shards := list (dict "podSelector" (dict "matchLabels" (include "tidemark.selectorLabels" . | fromYaml))) }}
-    {{- $isSharded := eq .Values.mode "sharded" }}
-    {{- if $isSharded }}
+    {{- /* The commands in a shard's pod ask the other shards, and the cleanup asks all of them. */}}
+    {{- $servers := dict "podSelector" (dict "matchLabels" (include "tidemark.selectorLabels" . | fromYaml)) }}
+    {{- $clients := eq .Values.mode "sharded" | ternary (list $servers) list }}
+    {{- if include "tidemark.hasCleanup" . }}
+      {{- $clients = append $clients (dict "podSelector" (dict "matchLabels" (include "tidemark.cleanupLabels" . | fromYaml))) }}
+    {{- end }}
+    {{- if $clients }}
     - ports: [{port: 10920, protocol: TCP}]
-      from: {{ toJson $shards }}
+      from: {{ toJson $clients }}
     {{- end }}
   {{- with .Values.networkPolicy.egress }}
   egress:
     {{- toYaml . | nindent 4 }}
-    {{- if $isSharded }}
+    {{- if $clients }}
     - ports: [{port: 10920, protocol: TCP}]
-      to: {{ toJson $shards }}
+      to: {{ toJson (list $servers) }}
     {{- end }}
   {{- end }}
 {{- end }}

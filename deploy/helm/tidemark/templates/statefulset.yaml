@@ -16,7 +16,9 @@ spec:
       labels:
         {{- merge (include "tidemark.selectorLabels" . | fromYaml) (.Values.podLabels | default dict) (.Values.commonLabels | default dict) | toYaml | nindent 8 }}
       annotations:
-        checksum/config: {{ include "tidemark.config" . | sha256sum }}
+        {{- /* The daemon reloads the other keys from the ConfigMap, so they do not replace the pod. */}}
+        {{- $prefixes := (.Files.Get "files/reloadable.yaml" | fromYaml).prefixes }}
+        checksum/config: {{ include "tidemark.restartValues" (dict "value" (include "tidemark.config" . | fromYaml) "key" "" "prefixes" $prefixes) | sha256sum }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

@@ -13,6 +13,9 @@
   {{- end -}}
 {{- end -}}
 
+{{- if eq (toString .Values.enabled) "false" -}}
+  {{- fail "enabled is false, but the chart is being installed. Add `condition: tidemark.enabled` to the dependency in the parent's Chart.yaml." -}}
+{{- end -}}
 {{- $_ := required "pulsar.url is required, for example http://pulsar-broker:8080" .Values.pulsar.url -}}
 {{- $_ := required "image.repository is required. Build and push the image as described in docs/kubernetes.md." .Values.image.repository -}}
 {{- /* YAML reads 1.0 as 1 and 010 as 8. Only --set produces an int64, and it preserves the digits. */ -}}
@@ -74,6 +77,48 @@
 {{- end -}}
 {{- if and .Values.web.tlsSecret.name (not .Values.monitoring.tlsConfig) (ne (include "tidemark.operator" .) "none") -}}
   {{- fail "web.tlsSecret is set, so scrapes need monitoring.tlsConfig. See docs/kubernetes.md#https-and-authentication." -}}
+{{- end -}}
+
+{{- /* Fails if an entry of a list has none of the keys in `selectors`. Arguments: key, entries and selectors. */ -}}
+{{- define "tidemark.checkSelectors" -}}
+  {{- range $index, $entry := .entries -}}
+    {{- $hasSelector := false -}}
+    {{- range $.selectors }}{{ if get $entry . }}{{ $hasSelector = true }}{{ end }}{{ end -}}
+    {{- if not $hasSelector -}}
+      {{- fail (printf "config.%s.%d selects nothing. Set at least one of: %s" $.key $index (join ", " $.selectors)) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+{{- $selectors := list "namespace" "topic" "subscription" "group" -}}
+{{- include "tidemark.checkSelectors" (dict "key" "silences" "entries" .Values.config.silences "selectors" (append $selectors "rule")) -}}
+{{- include "tidemark.checkSelectors" (dict "key" "owners" "entries" .Values.config.owners "selectors" (append $selectors "consumer")) -}}
+{{- include "tidemark.checkSelectors" (dict "key" "detect.overrides" "entries" (.Values.config.detect).overrides "selectors" $selectors) -}}
+
+{{- if include "tidemark.hasCleanup" . -}}
+  {{- $cleanup := .Values.cleanup -}}
+  {{- if not $cleanup.groups -}}
+    {{- fail "cleanup.enabled requires cleanup.groups, the groups that the CronJob may remove, such as [storefront-*]" -}}
+  {{- end -}}
+  {{- range list "notice" "timeout" -}}
+    {{- if eq (include "tidemark.baseUnits" (get $cleanup .) | float64) 0.0 }}{{ fail (printf "cleanup.%s must be longer than 0" .) }}{{ end -}}
+  {{- end -}}
+  {{- if not (or .Values.persistence.enabled $cleanup.auditLogClaim) -}}
+    {{- fail "The cleanup's audit log needs a persistent volume. Set persistence.enabled or cleanup.auditLogClaim." -}}
+  {{- end -}}
+  {{- if and $cleanup.pulsar.tokenSecret.name $cleanup.pulsar.oauth2KeySecret.name -}}
+    {{- fail "Set only one of cleanup.pulsar.tokenSecret and cleanup.pulsar.oauth2KeySecret" -}}
+  {{- end -}}
+  {{- if and $cleanup.pulsar.clientCertSecret.name (hasPrefix "http://" .Values.pulsar.url) -}}
+    {{- fail "cleanup.pulsar.clientCertSecret is set, but pulsar.url does not use TLS. Use an https:// URL." -}}
+  {{- end -}}
+  {{- $login := $cleanup.daemon -}}
+  {{- if ne (empty $login.username) (empty $login.passwordSecret.name) -}}
+    {{- fail "cleanup.daemon requires both username and passwordSecret.name" -}}
+  {{- end -}}
+  {{- $hasLogin := or $login.username $login.clientCertSecret.name ((.Values.config.daemon).auth) ((.Values.config.daemon).tls).cert_file -}}
+  {{- if and .Values.web.configSecret.name (or .Values.monitoring.basicAuth .Values.web.clientCaSecret.name) (not $hasLogin) -}}
+    {{- fail "Tidemark's port requires a login, so the cleanup needs one. Set cleanup.daemon.username and passwordSecret, or cleanup.daemon.clientCertSecret." -}}
+  {{- end -}}
 {{- end -}}
 
 {{- $service := .Values.service -}}

@@ -58,7 +58,7 @@ def test_upgrade_replaces_the_pods_and_a_reinstall_reuses_the_volume_claims(name
         "upgrade",
         *release,
         "--set",
-        "config.detect.abandoned_after=3d,monitoring.operator=prometheus,networkPolicy.enabled=true",
+        "config.poll.interval=2m,monitoring.operator=prometheus,networkPolicy.enabled=true",
     )
     wait_for_pods(namespace, replicas, replacing=pods)
     assert set(namespace.uids(MONITORING_KINDS)) == {"PrometheusRule/tidemark", "PodMonitor/tidemark"}
@@ -155,6 +155,7 @@ def test_install_with_optional_values_and_the_longest_release_name(namespace):
                 }
             ],
             "service": {"targetPort": "login"},
+            "cleanup": {"enabled": True, "groups": ["a-*"], "auditLogClaim": "audit", "timeZone": "Europe/Berlin"},
             "ingress": {"enabled": True, "hosts": [{"host": "ops.test"}]},
             "networkPolicy": {"enabled": True, "egress": [{"ports": [{"port": 8443}]}]},
         },
@@ -168,6 +169,14 @@ def test_install_with_optional_values_and_the_longest_release_name(namespace):
 def test_plain_manifest_is_accepted(namespace, name):
     namespace.kubectl("apply", "--warnings-as-errors", "-f", ROOT / f"deploy/kubernetes/{name}.yaml")
     wait_for_pods(namespace, 3 if name == "sharded" else 1)
+
+
+def test_restricted_profile_admits_the_pod_of_the_cleanup(namespace):
+    namespace.helm("install", *RELEASE, "--set", "cleanup.enabled=true,cleanup.groups={a-*},cleanup.suspend=true")
+    cron_job = json.loads(namespace.kubectl("get", "cronjob/tidemark-cleanup", "--output=json").stdout)
+    spec = cron_job["spec"]["jobTemplate"]["spec"]["template"]["spec"]
+    pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "cleanup"}, "spec": spec}
+    namespace.kubectl("create", "--dry-run=server", "--warnings-as-errors", "-f-", stdin=pod)
 
 
 def test_restricted_profile_admits_the_commands_pod(namespace):
