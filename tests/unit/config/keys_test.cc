@@ -24,6 +24,21 @@ std::string reference_row(const Key& key) {
   return fmt::format("| `{}` | {} | {} | {} |", key.path, cell, key.kind, key.help);
 }
 
+std::string section_of(const Key& key) { return key.path.substr(0, key.path.find_first_of(".[")); }
+
+// Returns the table with which the configuration reference begins.
+std::string common_keys_table() {
+  std::string table = "| Key | Description |\n|---|---|\n";
+  for (const char* path : {"clusters[].url", "clusters[].name", "clusters[].auth.token_file", "clusters[].tls.ca_file",
+                           "state.path", "detect.abandoned_after"}) {
+    const Key* key = find_key(path);
+    REQUIRE(key != nullptr);
+    table += fmt::format("| [`{}`](#{}) | {} |\n", key->path, section_of(*key), key->help);
+  }
+  return table + "| [`owners`](#owners) | Which team to contact about a subscription. |\n" +
+         "| [`silences`](#silences) | Subscriptions that no cleanup may remove. |\n";
+}
+
 // Returns a valid value for `key` that differs from its default.
 std::string other_value(const Key& key) {
   for (const auto* text : {"17s", "3d", "17MiB", "170MiB", "17", "0.5", "true", "false", "gzip", "debug", "json",
@@ -102,6 +117,14 @@ TEST_CASE("docs/reference/configuration.md matches the key table") {
 
 See the [configuration guide](../configuration.md) for common setups.
 
+## Common keys
+
+Most installations need only these keys. The sections below list every key with its default.
+
+)" + common_keys_table() +
+                     R"(
+## Syntax
+
 - `[]` marks a list. With `--set`, use an index instead: `--set clusters.0.name=prod`.
 - Durations need a unit: `500ms`, `90s`, `30m`, `6h`, `8d`, `2w`, or a combination such as `1d12h`.
 - Sizes are in bytes, or have a unit: `500MB`, `57.8 GB`, `8MiB`. `kB` to `PB` are powers of 1000. `KiB` to `PiB` are powers of 1024, and so are `K` to `P`.
@@ -111,7 +134,7 @@ See the [configuration guide](../configuration.md) for common setups.
   for (const auto& section : child_key_names("")) {
     page += fmt::format("\n## {}\n\n| Key | Default | Type | Description |\n|---|---|---|---|\n", section);
     for (const auto& key : keys()) {
-      if (key.path.substr(0, key.path.find_first_of(".[")) == section) page += reference_row(key) + "\n";
+      if (section_of(key) == section) page += reference_row(key) + "\n";
     }
   }
   testing::check_generated_file("docs/reference/configuration.md", page);
