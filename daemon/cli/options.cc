@@ -200,8 +200,8 @@ Result<config::Settings> load_and_validate(const ConfigArguments& common, bool n
   if (settings.clusters.empty() && !errors.has_error_related_to("clusters")) {
     const auto message =
         common.config.empty()
-            ? "no cluster specified; pass a broker URL such as http://localhost:8080, or --config FILE, "
-              "or set TIDEMARK_URL"
+            ? "no cluster specified; pass a broker URL such as http://localhost:8080, or --config FILE. "
+              "You can also set TIDEMARK_URL or TIDEMARK_CONFIG"
             : common.config +
                   ": no cluster is configured; add one under 'clusters', or pass a broker URL (with "
                   "--url for tidemark-cleanup)";

@@ -41,6 +41,19 @@ TEST_CASE("a selection needs one value of each member") {
   CHECK_FALSE(selection.contains({kOrders, "audit", "audit", ""}));
 }
 
+TEST_CASE("a group's printed name selects its members, and no name that only looks alike") {
+  Selection selection{.groups = {"web-*", "audit"}};
+  CHECK(selection.contains({kOrders, "web-7", "web-*"}));
+  CHECK(selection.contains({kOrders, "audit", "audit"}));
+  CHECK_FALSE(selection.contains({kOrders, "web-admin", "web-admin"}));
+  CHECK_FALSE(selection.contains({kOrders, "web-*", "web-\\*"}));
+  CHECK_FALSE(selection.has_names());
+  selection.includes_idle = true;
+  CHECK(selection.has_names());
+  CHECK(selection.contains({kOrders, "web-7", "web-*"}));
+  CHECK_FALSE(Selection{.includes_idle = true}.has_names());
+}
+
 TEST_CASE("a selection of members does not combine one member's name with another's place") {
   const Selection selection = Selection::of({{kOrders, globs_of({"export"})}, {"acme/web", globs_of({"indexer"})}});
   CHECK(selection.contains({kOrders, "export"}));

@@ -221,6 +221,32 @@ void check_groups(const Scanned& scan, Reached& reached) {
   CHECK(listed == whole.removals().size());
 }
 
+std::set<std::pair<std::string, std::string>> members_of(const plan::Plan& written, std::string_view group) {
+  std::set<std::pair<std::string, std::string>> members;
+  for (const plan::PlannedRemoval* removal : written.removals()) {
+    if (group.empty() || removal->group == group) members.emplace(removal->topic, removal->subscription);
+  }
+  return members;
+}
+
+void check_group_option(const Scanned& scan, Reached& reached) {
+  const auto listed_by = [&](const std::string& command) { return members_of(scan.plan_of(command), {}); };
+  const auto inactive = listed_by("tidemark plan --group web-*");
+  const auto with_idle = listed_by("tidemark plan --group web-* --include-idle");
+  CHECK(inactive == members_of(scan.plan_of("tidemark plan"), "web-*"));
+  CHECK(with_idle == listed_by("tidemark plan --subscription web-{id}"));
+  reached["idle member"] += with_idle.size() > inactive.size() ? 1 : 0;
+  for (const std::string topic : {"acme/orders/orders", "acme/carts/carts"}) {
+    const YAML::Node dialog = scan.get(web::get_plan_command, "group=web-*&topic=" + topic);
+    if (dialog["command"].IsNull()) continue;
+    const std::string& command = dialog["command"].Scalar();
+    INFO(command);
+    CHECK(command.find("--group 'web-*'") != std::string::npos);
+    CHECK(listed_by(command) == listed_by("tidemark plan --subscription web-{id} --topic " + topic));
+    ++reached[command.find("--include-idle") == std::string::npos ? "only --group" : "--include-idle"];
+  }
+}
+
 }  // namespace
 
 TEST_CASE("every step, page and selection shows the plan of its printed command") {
@@ -231,6 +257,7 @@ TEST_CASE("every step, page and selection shows the plan of its printed command"
     const Scanned scan(generator);
     check_steps(scan, reached);
     check_groups(scan, reached);
+    check_group_option(scan, reached);
     for (const char* page : {"", "namespace=acme/clicks", "group=web-*", "search=web", "state=idle,suspect"})
       check_dialog(scan, page, reached);
     for (const std::string topic : {"topic=acme/orders/orders", "topic=acme/clicks/clicks"}) {
@@ -241,7 +268,8 @@ TEST_CASE("every step, page and selection shows the plan of its printed command"
       check_topic_page(scan, topic + "&candidates=true&search=web-", reached);
     }
   }
-  for (const char* kind : {"step", "group", "ticks", "skip", "protection", "tiered storage"}) {
+  for (const char* kind : {"step", "group", "ticks", "skip", "protection", "tiered storage", "idle member",
+                           "only --group", "--include-idle"}) {
     INFO(kind);
     CHECK(reached[kind] >= 10);
   }
