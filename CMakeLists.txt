@@ -1,7 +1,7 @@
 # Each folder in lib/ is a module of one or more static libraries.
 # docs/development/architecture.md describes the modules and their dependencies.
 cmake_minimum_required(VERSION 3.25)
-project(tidemark VERSION 1.0.0 LANGUAGES CXX)
+project(tidemark VERSION 1.2.0 LANGUAGES CXX)
 
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Debug, Release, RelWithDebInfo or MinSizeRel" FORCE)

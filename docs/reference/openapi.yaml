@@ -26,7 +26,7 @@ paths:
                   now_ms: {type: integer}
                   clusters: {description: In the order of the configuration., type: array, items: {$ref: "#/components/schemas/ClusterStatus"}}
               example:
-                version: 1.0.0
+                version: 1.2.0
                 now_ms: 1767225612000
                 clusters:
                   - name: prod
