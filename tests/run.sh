@@ -18,6 +18,7 @@ tests/run.sh runs these parts:
   integration  both programs against fake brokers, the API, the deployment files, the documentation,
                and the names and files of earlier releases
   shortcut     the shortcut for healthy topics, compared with evaluating every topic in every poll
+  notices      nightly cleanups with a notice period, over simulated months
   lint         clang-format, shellcheck, ruff and clang-tidy's coroutine checks; on new files also
                all clang-tidy checks, ESLint, TypeScript and mypy (needs PyPI and npm)
   alerts       unit tests of the alert rules
@@ -107,6 +108,7 @@ part_integration() {
 }
 
 part_shortcut() { build default simulate && run_ctest -R '^compact$'; }
+part_notices() { build default simulate && run_ctest -R '^notices$'; }
 part_pulsar() { run_e2e smoke; }
 part_lint() { install_node && deploy/install.sh build test lint && tests/lint.sh; }
 

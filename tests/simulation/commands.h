@@ -20,6 +20,9 @@ int run_command(int count, char** argv);
 namespace tidemark::weeks::first_scans {
 int run_command(int count, char** argv);
 }
+namespace tidemark::weeks::notices {
+int run_command(int count, char** argv);
+}
 namespace tidemark::weeks::workloads {
 int run_command(int count, char** argv);
 }

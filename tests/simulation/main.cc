@@ -16,6 +16,7 @@ int main(int argc, char** argv) {
   if (command == "dense_faults") return tidemark::weeks::dense_faults::run_command(count, words);
   if (command == "first_scans") return tidemark::weeks::first_scans::run_command(count, words);
   if (command == "forecast_scores") return tidemark::generated::forecast_scores::run_command(count, words);
+  if (command == "notices") return tidemark::weeks::notices::run_command(count, words);
   if (command == "page_scores") return tidemark::generated::page_scores::run_command(count, words);
   if (command == "soak_node") return tidemark::soak::run_command(count, words);
   if (command == "weeks") return tidemark::weeks::workloads::run_command(count, words);
