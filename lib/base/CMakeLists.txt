@@ -1,6 +1,6 @@
 tidemark_library(base LIBS tidemark_boost Boost::url fmt::fmt spdlog::spdlog re2::re2 tidemark_rapidjson ZLIB::ZLIB
                            OpenSSL::Crypto ${UTF8PROC_LIBRARY})
-target_link_libraries(tidemark_base PRIVATE simdjson::simdjson)
+target_link_libraries(tidemark_base PRIVATE simdjson::simdjson yaml-cpp::yaml-cpp)
 
 # RapidJSON 1.1.0 does arithmetic on a null pointer before its first allocation, which Clang's UBSan reports. The option
 # is in a library because it must follow the -fsanitize option of tidemark_flags.

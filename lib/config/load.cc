@@ -17,6 +17,7 @@
 
 #include "base/small_file.h"
 #include "base/text.h"
+#include "base/text/yaml_limits.h"
 #include "base/text/yaml_merge_key.h"
 #include "config/keys.h"
 #include "config/string_checks.h"
@@ -253,6 +254,7 @@ YAML::Mark find_indentation_tab(const std::string& text) {
 // Messages start with "NAME:LINE:COLUMN".
 Result<Settings> read_yaml(const std::string& text, const std::string& name, ValidationErrors& errors) {
   YamlSettingsReader reader(name, errors);
+  if (const Result<void> fits = formats::check_yaml_size(text); !fits) return fits.error().at(name);
   try {
     const auto starts = find_yaml_document_starts(text);
     if (starts.size() > 1)

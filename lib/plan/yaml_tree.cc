@@ -6,48 +6,16 @@
 #include <yaml-cpp/parser.h>
 
 #include <algorithm>
-#include <array>
 #include <istream>
 #include <map>
-#include <streambuf>
 #include <string_view>
 #include <utility>
 
 #include "base/lookup.h"
+#include "base/text/yaml_limits.h"
 
 namespace tidemark::plan {
 namespace {
-
-// Passes a text to yaml-cpp, and limits how far that library reads ahead. If a list or map in brackets could be a key,
-// yaml-cpp queues all of its tokens before it reports the first value, which takes up to 350 bytes for each indicator.
-class YamlInput final : public std::streambuf {
- public:
-  explicit YamlInput(std::string_view text) : unread_(text) {}
-
-  void on_value(const YAML::Mark& mark) {
-    last_value_ = mark;
-    queued_indicators_ = 0;
-  }
-
- private:
-  int_type underflow() override {
-    constexpr std::ptrdiff_t kMaxQueuedIndicators = 2'000'000;
-    constexpr std::string_view kIndicators = ",:[]{}?&*!#\"'";
-    if (queued_indicators_ > kMaxQueuedIndicators)
-      throw YAML::Exception(last_value_, "a list or map in brackets is too long; write one entry per line instead");
-    const std::string_view chunk = unread_.substr(0, buffer_.size());
-    if (chunk.empty()) return traits_type::eof();
-    unread_.remove_prefix(chunk.size());
-    for (const char indicator : kIndicators) queued_indicators_ += std::ranges::count(chunk, indicator);
-    setg(buffer_.data(), buffer_.data(), std::ranges::copy(chunk, buffer_.data()).out);
-    return traits_type::to_int_type(chunk.front());
-  }
-
-  std::string_view unread_;
-  std::array<char, 4096> buffer_{};
-  YAML::Mark last_value_;
-  std::ptrdiff_t queued_indicators_ = 0;
-};
 
 bool names_subscription(const YamlValue& entry) {
   const auto has = [&](std::string_view key) {
@@ -59,7 +27,7 @@ bool names_subscription(const YamlValue& entry) {
 
 class YamlTreeBuilder final : public YAML::EventHandler {
  public:
-  YamlTreeBuilder(const CursorTaker& take, YamlInput& input) : take_(take), input_(input) {}
+  YamlTreeBuilder(const CursorTaker& take, formats::YamlInput& input) : take_(take), input_(input) {}
   YamlValue release() { return std::move(document_); }
 
   void OnDocumentStart(const YAML::Mark&) override { open_.emplace_back(); }
@@ -143,7 +111,7 @@ class YamlTreeBuilder final : public YAML::EventHandler {
   static constexpr std::size_t kValuesPerEntry = 12;  // of `skipped` and `kept`
 
   const CursorTaker& take_;
-  YamlInput& input_;
+  formats::YamlInput& input_;
   std::size_t values_ = 0;
   std::size_t max_values_ = 1'000'000;
   bool has_invalid_cursor_ = false;
@@ -156,7 +124,8 @@ class YamlTreeBuilder final : public YAML::EventHandler {
 }  // namespace
 
 YamlValue parse_yaml(const std::string& text, const CursorTaker& take) {
-  YamlInput buffer(text);
+  constexpr std::ptrdiff_t kMaxIndicators = 2'000'000;
+  formats::YamlInput buffer(text, kMaxIndicators);
   std::istream input(&buffer);
   YamlTreeBuilder builder(take, buffer);
   try {

@@ -77,7 +77,7 @@ HEADERS = {
     "boost/version.hpp": {"http"},
     "spdlog/": {"base"},
     "re2/": {"base"},
-    "yaml-cpp/": {"config", "http", "plan"},
+    "yaml-cpp/": {"base", "config", "http", "plan"},
     "crypt.h": {"http"},
     "google/protobuf/": {"history"},
     "netinet/": {"http"},

@@ -12,6 +12,7 @@
 #include "base/lookup.h"
 #include "base/small_file.h"
 #include "base/text.h"
+#include "base/text/yaml_limits.h"
 #include "base/text/yaml_merge_key.h"
 #include "base/units.h"
 #include "http/server/password_checker.h"
@@ -171,6 +172,7 @@ class WebConfigReader {
 Result<WebConfig> load_web_config(const std::string& path) {
   const auto text = read_small_file(path, "web configuration file");
   if (!text) return text.error();
+  if (const Result<void> fits = formats::check_yaml_size(*text); !fits) return fits.error().at(path);
   try {
     return WebConfigReader(path).read(YAML::Load(*text));
   } catch (const YAML::Exception& error) {

@@ -28,6 +28,31 @@ def test_configuration(tmp_path, owners, message):
     assert message in done.err
 
 
+@pytest.mark.skipif(SANITIZED, reason="a sanitizer needs unlimited address space")
+@pytest.mark.parametrize("is_web_config", [False, True])
+@pytest.mark.parametrize(
+    "start, repeated, message",
+    [("a: [", "x,", "over 200,000"), ("a: {", "x,", "over 200,000"), ("{", "x,", "too long"), ("", "[[", "too long")],
+)
+def test_dense_configuration_is_refused_within_a_memory_limit(tmp_path, is_web_config, start, repeated, message):
+    dense = tmp_path / "dense.yml"
+    dense.write_text(start + repeated * 500_000)
+    check = ["http://localhost:1", f"--set=web.config_file={dense}"] if is_web_config else ["--config", str(dense)]
+    done = run("-c", f"ulimit -d 230000; {shlex.join([BINARY, 'check', *check])}", program="sh")
+    assert (done.code, message in done.err) == (2, True), done
+
+
+@pytest.mark.parametrize("is_json", [False, True])
+def test_configuration_may_be_full_of_short_rules(tmp_path, is_json):
+    owners = [{"topic": f"a/b/{i}", "owner": "c"} for i in range(27_000)]
+    lines = "".join(f"- {{topic: {rule['topic']}, owner: c}}\n" for rule in owners)
+    whole = {"clusters": [{"url": "http://localhost:1"}], "owners": owners}
+    config = tmp_path / "tidemark.yml"
+    config.write_text(json.dumps(whole) if is_json else f"{CLUSTER}owners:\n{lines}")
+    done = run("check", "--offline", "--config", config)
+    assert done.code == 0, done
+
+
 def test_configuration_may_have_ordinary_aliases(tmp_path):
     config = tmp_path / "tidemark.yml"
     config.write_text(CLUSTER + "owners: [{topic: a/b/c, owner: &o shop}" + ", {topic: a/b/d, owner: *o}" * 500 + "]")
