@@ -225,6 +225,7 @@ Result<std::unique_ptr<ClusterCheck>> create_cluster_check(const config::Setting
   auto check = std::make_unique<ClusterCheck>();
   monitor::MonitorOptions options;
   options.observer = &check->observer;
+  options.is_awaited = true;
   // poll.interval also limits how long a poll runs. Limit the poll to 10 seconds, so that `check` finishes quickly.
   auto short_poll = settings;
   short_poll.poll.interval = std::min(settings.poll.interval, Duration{10000});

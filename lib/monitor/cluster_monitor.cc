@@ -32,6 +32,7 @@ inventory::Options apply_monitor_options(inventory::Options options, const confi
                                          const MonitorOptions& overrides) {
   if (!overrides.serving) options.memory = inventory::MemoryBudget::for_command(settings.memory.max_bytes);
   options.single_scan = overrides.single_scan;
+  options.is_awaited = overrides.single_scan || overrides.is_awaited;
   // This command becomes part of findings, which the daemon serves to everyone.
   const advice::Invocation shown =
       overrides.serving ? without_credential_paths(overrides.invocation) : overrides.invocation;
@@ -145,7 +146,8 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
                .worker = options.serving ? pool.get_executor() : asio::any_io_executor{}}) {
   if (!cluster.name.empty()) observer_.set_cluster(cluster.name);
   if (prometheus_)
-    backfill_.emplace(*prometheus_, cluster.prometheus_selector, inventory_.options().filter, thresholds_);
+    backfill_.emplace(*prometheus_, cluster.prometheus_selector, inventory_.options().filter, thresholds_,
+                      inventory_.options().is_awaited);
 }
 
 void ClusterMonitor::add_unmonitored_bookies_problem(const model::Snapshot& snapshot,

@@ -51,6 +51,7 @@ struct PollResult {
 // ClusterMonitor options that are set by the subcommand, such as `scan` or `serve`, and not by the configuration.
 struct MonitorOptions {
   bool single_scan = false;  // True if the cluster is polled only once, as by `tidemark scan`.
+  bool is_awaited = false;   // True if a user waits for a poll that is no single scan, as with `tidemark check`.
   // True in the daemon. No step of a poll may then block the I/O thread, which serves HTTP.
   bool serving = false;
   bool omits_state_details = false;  // see detector::EvaluateOptions

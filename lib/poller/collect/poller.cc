@@ -233,7 +233,7 @@ asio::awaitable<void> Poller::poll_topics() {
 
 RequestLimits Poller::request_limits() const {
   const auto& options = inventory_.options();
-  const auto backlog = options.single_scan ? SIZE_MAX : inventory_.scheduler().scheduled_reads();
+  const auto backlog = options.is_awaited ? SIZE_MAX : inventory_.scheduler().scheduled_reads();
   const auto topic_rate = options.topic_rate(backlog);
   // When broker stats are unavailable, the metadata queue also holds the stats requests, so it gets the lower of the
   // two rate limits.

@@ -26,12 +26,12 @@ struct Options : config::Poll {
   double metadata_rate(std::size_t queued_reads = 0) const {
     return requests_per_second(metadata_requests_per_second, 20, queued_reads);
   }
-  // The number of concurrent stats requests per broker: at first, and at most. With the setting "auto", only a one-time
-  // scan sends more than at first, as far as its memory has room for large responses.
+  // The number of concurrent stats requests per broker: at first, and at most. With the setting "auto", only a poll
+  // that a user waits for sends more than at first, as far as the memory has room for large responses.
   int stats_in_flight() const { return requests_in_flight.value_or(2); }
   int max_stats_in_flight() const {
     constexpr std::size_t kLargeResponseBytes = std::size_t{16} << 20;
-    if (!single_scan || requests_in_flight) return stats_in_flight();
+    if (!is_awaited || requests_in_flight) return stats_in_flight();
     return static_cast<int>(std::clamp<std::size_t>(memory.max_buffer_bytes() / kLargeResponseBytes, 2, 16));
   }
 
@@ -46,6 +46,7 @@ struct Options : config::Poll {
   bool skip_unchanged = true;        // does not decode a topic whose broker stats have the same hash as before
   model::Shard shard;                // decides which namespaces this instance monitors
   bool single_scan = false;          // one-time scan: all requests go into one poll, without a time limit
+  bool is_awaited = false;           // a user waits for the poll, so it uses the highest request rates
   bool has_prometheus = false;       // restore.prometheus_url is set
   bool replay = false;               // responses come from a recording, so no requests are scheduled
   bool filtered_recording = false;   // the replayed recording has only some of the cluster's topics

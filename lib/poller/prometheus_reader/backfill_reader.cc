@@ -4,12 +4,14 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/asio/this_coro.hpp>
 #include <chrono>
 #include <span>
 #include <utility>
 
 #include "base/text/escape.h"
 #include "base/units.h"
+#include "http/spawn.h"
 #include "poller/prometheus_reader/trend_queries.h"
 
 namespace tidemark::prometheus_reader {
@@ -34,11 +36,24 @@ std::size_t hash_subscription_key(const SubscriptionKey& key) {
 // Look back further than detect.abandoned_after. A shorter history cannot show that a subscription is abandoned.
 Duration lookback_for(Duration abandoned_after) { return std::max(kLookback, 2 * abandoned_after); }
 
+constexpr int kAwaitedQueriesInFlight = 4;  // a fifth of Prometheus's default for query.max-concurrency
+
 }  // namespace
 
+// The progress of the searches that run side by side.
+struct BackfillReader::Searches {
+  std::span<const IdleSubscription> unstarted;
+  std::size_t finished = 0;  // the number of subscriptions
+  std::optional<Error> error = {};
+};
+
 BackfillReader::BackfillReader(PrometheusHistoryClient& client, std::string selector, inventory::Filter filter,
-                               config::Detect thresholds)
-    : client_(client), selector_(std::move(selector)), filter_(std::move(filter)), thresholds_(std::move(thresholds)) {
+                               config::Detect thresholds, bool is_awaited)
+    : client_(client),
+      selector_(std::move(selector)),
+      filter_(std::move(filter)),
+      thresholds_(std::move(thresholds)),
+      queries_in_flight_(is_awaited ? kAwaitedQueriesInFlight : 1) {
   if (selector_.starts_with('{') && selector_.ends_with('}')) selector_ = selector_.substr(1, selector_.size() - 2);
 }
 
@@ -165,29 +180,42 @@ boost::asio::awaitable<Result<void>> BackfillReader::read_inactivity(const model
                                                                      const model::TopicViewList* topics,
                                                                      Deadline deadline, history::Backfill* backfill) {
   const auto idle = idle_subscriptions_to_backfill(*snapshot, *topics);
-  std::span<const IdleSubscription> remaining = idle;
   if (auto usable = require_subscription_metrics(*labels_); !usable && !idle.empty()) co_return usable;
-  while (!remaining.empty()) {
+  Searches searches{.unstarted = idle};
+  const auto executor = co_await boost::asio::this_coro::executor;
+  async::Tasks tasks(executor);
+  for (int i = 0; i < queries_in_flight_; ++i)
+    tasks.spawn("inactivity search", run_searches(&searches, snapshot, deadline, backfill));
+  co_await tasks.join();
+  if (!searches.error) co_return Result<void>{};
+  co_return searches.error->at(fmt::format("Prometheus history is missing for {} of {}",
+                                           idle.size() - searches.finished, counted(idle.size(), "idle subscription")));
+}
+
+// Runs one search after another, until none is left or one has failed.
+boost::asio::awaitable<void> BackfillReader::run_searches(Searches* searches, const model::Snapshot* snapshot,
+                                                          Deadline deadline, history::Backfill* backfill) {
+  while (!searches->unstarted.empty() && !searches->error) {
     // Query subscriptions with the same `abandoned_after` together, so that a long threshold for a few subscriptions
     // does not lengthen the queried time range for all others.
-    const auto threshold = remaining.front().abandoned_after;
+    const auto threshold = searches->unstarted.front().abandoned_after;
     const std::span<const IdleSubscription> alike =
-        std::ranges::equal_range(remaining, threshold, {}, &IdleSubscription::abandoned_after);
+        std::ranges::equal_range(searches->unstarted, threshold, {}, &IdleSubscription::abandoned_after);
     InactivitySearch search(*labels_, alike, lookback_for(threshold), snapshot->at_ms + snapshot->clock_offset.count());
+    searches->unstarted = searches->unstarted.subspan(search.size());
     for (auto query = search.next_query(); query; query = search.next_query()) {
       const auto result = co_await client_.query(*query, deadline);
       if (!result) {
-        co_return result.error().at(fmt::format("Prometheus history is missing for {} of {}", remaining.size(),
-                                                counted(idle.size(), "idle subscription")));
+        if (!searches->error) searches->error = result.error();
+        co_return;
       }
       search.ingest(*result);
     }
     search.add_results(*backfill, snapshot->clock_offset);
-    for (const auto& subscription : remaining.first(search.size()))
+    for (const auto& subscription : alike.first(search.size()))
       searched_subscriptions_[hash_subscription_key(subscription.key)] = snapshot->at_ms;
-    remaining = remaining.subspan(search.size());
+    searches->finished += search.size();
   }
-  co_return Result<void>{};
 }
 
 }  // namespace tidemark::prometheus_reader

@@ -23,9 +23,10 @@ namespace tidemark::prometheus_reader {
 // Reads past broker and bookie metrics from Prometheus to fill in Tidemark's history.
 class BackfillReader {
  public:
-  // `client` must outlive the reader. `selector` is the setting clusters[].prometheus_selector.
+  // `client` must outlive the reader. `selector` is the setting clusters[].prometheus_selector. If a user
+  // waits for the result, `is_awaited` lets the reader send several queries at once.
   BackfillReader(PrometheusHistoryClient& client, std::string selector, inventory::Filter filter,
-                 config::Detect thresholds);
+                 config::Detect thresholds, bool is_awaited);
 
   struct Response {
     history::Backfill backfill;
@@ -45,6 +46,8 @@ class BackfillReader {
   const std::optional<ClusterLabels>& labels() const { return labels_; }
 
  private:
+  struct Searches;
+
   // The steps of read(). Their pointer arguments must outlive the coroutines.
   boost::asio::awaitable<Result<void>> read_exported_disks(const model::Snapshot* snapshot, Deadline deadline,
                                                            history::Backfill* backfill);
@@ -54,6 +57,8 @@ class BackfillReader {
   boost::asio::awaitable<Result<void>> read_inactivity(const model::Snapshot* snapshot,
                                                        const model::TopicViewList* topics, Deadline deadline,
                                                        history::Backfill* backfill);
+  boost::asio::awaitable<void> run_searches(Searches* searches, const model::Snapshot* snapshot, Deadline deadline,
+                                            history::Backfill* backfill);
   std::vector<IdleSubscription> idle_subscriptions_to_backfill(const model::Snapshot& snapshot,
                                                                const model::TopicViewList& topics);
 
@@ -61,6 +66,7 @@ class BackfillReader {
   std::string selector_;
   inventory::Filter filter_;
   config::Detect thresholds_;
+  int queries_in_flight_;
   std::optional<ClusterLabels> labels_;
   // Trend queries read the series of all topics, so the more often they fail, the more calls of read() skip them.
   bool has_trends_ = false;

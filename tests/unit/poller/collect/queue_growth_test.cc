@@ -14,10 +14,10 @@ using testing::SimulatedCluster;
 constexpr collect::RequestLimits kScanLimits{
     .stats_in_flight = 2, .stats_per_second = 500, .metadata_per_second = 500, .max_stats_in_flight = 16};
 
-TEST_CASE("queue growth: only a scan with the setting auto may send more than at first") {
+TEST_CASE("queue growth: only a command with the setting auto may send more than at first") {
   inventory::Options options;
   CHECK(options.max_stats_in_flight() == 2);
-  options.single_scan = true;
+  options.is_awaited = true;
   CHECK(options.stats_in_flight() == 2);
   CHECK(options.max_stats_in_flight() == 16);
   options.memory = inventory::MemoryBudget::for_command(/*process_bytes=*/64 << 20);
