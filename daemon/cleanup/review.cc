@@ -230,7 +230,7 @@ class Review {
           plan::may_have_lookalikes(group) ? " One of them may be a look-alike whose name a person chose." : ""));
     if (group.members.size() > 1 && !std::exchange(has_explained_keep_, true))
       print_dialog_text(
-          "To keep single members, type 'keep' and their numbers, such as 'keep 2'. That is stored in Pulsar.");
+          "To keep a subscription, type 'keep' and its number, such as 'keep 2'. The keep is stored in Pulsar.");
   }
 
   Result<void> show_group(std::size_t index) {

@@ -43,6 +43,7 @@ def tutorial_steps(pulsar_port, ui_port):
 
 def masked(text):
     """Masks what differs between runs: ages, positions, sizes and other long numbers. Small counts and "0 B" remain."""
+    text = re.sub(r"\d{4}-\d\d-\d\dT[\d:]+Z", "TIME", text)
     text = re.sub(r"\b\d+[ms]( \d+s)?\b", "AGE", text)
     return " ".join(re.sub(r"\d+[.:]\d+|\d{2,}", "N", text).split())
 

@@ -17,7 +17,9 @@ PLANNED = {"prod": ["old"], "staging": ["audit", "old", "young"]}
 
 
 def orders():
-    return [Topic("orders", abandoned("old"), abandoned("audit"), Subscription("young", backlog=50, idle_days=2), live())]
+    return [
+        Topic("orders", abandoned("old"), abandoned("audit"), Subscription("young", backlog=50, idle_days=2), live())
+    ]
 
 
 @pytest.fixture

@@ -1,9 +1,10 @@
 """Helpers for the tests in which commands ask a daemon."""
 
 import json
+import time
 
 from integration.daemon.cleanup.plan_file import abandoned, live
-from support.fake_broker import Broker, Topic
+from support.fake_broker import DAY, Broker, Topic
 from support.program import FAST, Daemon
 
 AUDIT = {"topic": "acme/shop/orders", "subscription": "audit", "reason": "legal hold"}
@@ -41,3 +42,10 @@ class Polled(Daemon):
 
 def removed(broker):
     return sorted(name for _, name in broker.removed)
+
+
+def notice(days_ago, period=30):
+    """Returns the value of a notice for `period` days."""
+    announced = time.time() - days_ago * DAY
+    times = [time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(announced + days * DAY)) for days in (period, 0)]
+    return " announced ".join(times)

@@ -72,7 +72,9 @@ def test_each_printed_form_of_a_topic_is_accepted(broker, cleanup, scheme, parti
     report = run("scan", broker.url, "--topic", topic, "--format", "json").json()
     assert {row["cursor"] for row in report["cursors"]} == {"gone"}
     assert run("explain", topic, "gone", broker.url).code == 0
-    assert "gone" not in listed(cleanup.plan(arguments=[f"--set=silences.0.topic={topic}", "--set=silences.0.reason=x"]))
+    assert "gone" not in listed(
+        cleanup.plan(arguments=[f"--set=silences.0.topic={topic}", "--set=silences.0.reason=x"])
+    )
     for selection in (["--topic", topic], ["--select", topic, "gone"]):
         assert set(listed(cleanup.plan(arguments=selection))) == {"gone"}
     cleanup.plan()

@@ -8,6 +8,7 @@ import subprocess
 
 import pytest
 
+from integration.daemon.cleanup.daemon_setup import Polled, notice
 from integration.daemon.cleanup.plan_file import QUESTION, abandoned, cursors, live
 from support.daily_topic import DailyTopic
 from support.fake_broker import Subscription, Topic
@@ -73,8 +74,8 @@ def shell(broker, tmp_path):
 
 def test_owner_gets_a_list_with_one_command_and_two_more_apply_the_answer(shell, broker):
     listing, applying = blocks("Ask the owners")
-    [documented] = blocks("Ask the owners", "text")
-    assert [line for line in documented.splitlines() if line not in shell(listing).splitlines()] == []
+    message = shell(listing)
+    assert [name for name in ("debug-anna", "flink-poc", "invoices") if name in message] == ["debug-anna", "flink-poc"]
     shell(applying, answer="yes\n")
     assert sorted(broker.removed) == [("clicks", "debug-anna"), ("views", "test")]
 
@@ -86,26 +87,24 @@ def test_prompt_is_as_documented(cleanup):
         terminal.wait_for(QUESTION)
         shown = cleanup.file.with_name("terminal.txt").read_text()
     [documented] = blocks("Approve", "text")
-    assert GUIDE.count("```text") == 2, "Compare each screen of the guide with the program."
+    assert GUIDE.count("```text") == 1, "Compare each screen of the guide with the program."
     printed = [line.rstrip() for line in shown.splitlines()]
     assert [line for line in documented.splitlines() if line not in printed] == [], shown
 
 
-def test_weekly_report_has_one_list_per_owner(shell, broker, tmp_path):
-    shell(blocks("Run on a schedule")[0])
-    listed = {file.stem: re.findall(r"(?m)^abandoned +(\S+)", file.read_text()) for file in tmp_path.glob("*.txt")}
-    assert {owner: sorted(names) for owner, names in listed.items()} == {
-        "team-catalog": ["storefront-*", "storefront-admin"],
-        "team-data": ["debug-anna", "flink-poc", "test"],
-        "team-finance": ["test"],
-    }
-    assert broker.methods == {"GET"}
-
-
-def test_scheduled_cleanup_removes_one_group_and_succeeds_when_nothing_is_left(shell, broker):
-    for _ in range(2):
-        shell(blocks("Run on a schedule")[1])
-        assert sorted(broker.removed) == [("prices", name) for name in sorted(STOREFRONTS)]
+@pytest.mark.parametrize("script", [re.search(r"(?s)```sh\n(.*?)```", GUIDE)[1], blocks("Run on a schedule")[0]])
+def test_nightly_cleanup_announces_one_group_and_removes_it_a_month_later(shell, broker, script):
+    for topic in broker.topics:
+        for subscription in topic.subscriptions:
+            subscription.idle_days = 40
+    with Polled(broker) as daemon:
+        script = f"export TIDEMARK_DAEMON={daemon.named[1]}\n{script}"
+        shell(script)
+        assert (broker.removed, list(broker.properties)) == ([], ["shop/catalog"])
+        broker.properties["shop/catalog"] = dict.fromkeys(broker.properties["shop/catalog"], notice(days_ago=31))
+        for _ in range(2):
+            shell(script)
+            assert sorted(broker.removed) == [("prices", name) for name in sorted(STOREFRONTS)]
 
 
 def test_reference_names_every_key_of_the_plan_its_json_and_the_audit_log(cleanup, broker):

@@ -2,25 +2,15 @@
 
 import datetime
 import json
-import time
 
 import pytest
 
-from integration.daemon.cleanup.daemon_setup import Polled, cluster, removed
+from integration.daemon.cleanup.daemon_setup import Polled, cluster, notice, removed
 from integration.daemon.cleanup.plan_file import CONFIRMATION, PODS, abandoned, cursors, live, unwrapped
-from support.fake_broker import DAY, NAMESPACE, TOPOLOGY, Topic
+from support.fake_broker import NAMESPACE, TOPOLOGY, Topic
 
 GROUP = "tidemark.notice:fake:*:web-*"
 NIGHTLY = ["--approve", "web-*", "--notice", "30d", "--apply", "--yes"]
-
-
-def iso(seconds):
-    return datetime.datetime.fromtimestamp(int(seconds), datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
-
-
-def notice(days_ago, period=30):
-    announced = time.time() - days_ago * DAY
-    return f"{iso(announced + period * DAY)} announced {iso(announced)}"
 
 
 def pod(index, idle_days):

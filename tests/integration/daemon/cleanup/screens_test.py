@@ -143,7 +143,7 @@ def test_prompt_shows_a_risk_and_a_hint_once(cleanup):
         Topic("a", *map(abandoned, PODS)), Topic("b", abandoned("job-1"), abandoned("job-2"), live()), approve=False
     )
     text = cleanup.review("y", "y", "yes")
-    assert text.count("The topic loses its last subscription") == text.count("To keep single members") == 1
+    assert text.count("The topic loses its last subscription") == text.count("To keep a subscription") == 1
     assert "Connected:" not in text
     assert "Unread messages cannot be recovered" in text.rpartition(QUESTION)[2].partition(CONFIRMATION)[0]
 
