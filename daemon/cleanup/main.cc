@@ -53,7 +53,7 @@ constexpr int kExitIncomplete = 1;
 
 std::atomic<bool> interrupted{false};
 
-// The first signal lets the current removal and its audit entry finish. Repeating that signal ends the process.
+// The first signal lets the current removals and their audit entries finish. Repeating that signal ends the process.
 void on_signal(int number) {
   interrupted = true;
   static_cast<void>(std::signal(number, SIG_DFL));
@@ -99,7 +99,7 @@ class Cleanup {
         session_(session),
         cluster_(session),
         rules_(rules),
-        options_{std::bind_front(&RuleWatcher::current, &rules_), sleep_for},
+        options_{std::bind_front(&RuleWatcher::current, &rules_), [] { return interrupted.load(); }},
         context_{.api = session,
                  .is_dry_run = !arguments.apply,
                  .is_unattended = arguments.yes,
@@ -363,7 +363,7 @@ class Cleanup {
   // Replaces the review under --yes: prints how the cleanup affects the bookies. Fails if the removal is refused.
   Result<void> check_without_asking() {
     plan::RemovalTotals removal{approvals_.approved_among(plan_.removals()).size(), {}};
-    // Predicting the freed bytes doubles the requests, so skip it unless a bookie's safety check needs the number.
+    // Predicting the freed bytes reads each topic's positions once more, so do it only if a bookie's check needs them.
     if (bookies_->bookies().depends_on_freed_bytes()) {
       cleanup::ExecuteOptions options = options_;
       options.predicts_confirmation = false;
@@ -448,10 +448,10 @@ class Cleanup {
       const bool needs_attention = outcome.kind == Outcome::kSkipped || outcome.kind == Outcome::kFailed;
       const bool was_shown = approvals_.confirmed(removal).skip_reason.has_value();
       if ((needs_attention && !was_shown) || arguments_.verbose) print_line(outcome_line(removal, outcome, stage()));
-      if (is_checked(&removal)) progress.advance();
     };
-    cleanup::Namesakes namesakes(plan_);
-    return cleanup::execute(plan_, approvals_, removals, cluster_, options, namesakes);
+    options.advance_progress = [&] { progress.advance(); };
+    cleanup::Observations observations(plan_);
+    return cleanup::execute(plan_, approvals_, removals, cluster_, options, observations);
   }
 
   void wait_for_ledger_deletion(cleanup::StorageMeter& storage, Duration wait) {

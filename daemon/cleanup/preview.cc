@@ -1,25 +1,35 @@
 #include "daemon/cleanup/preview.h"
 
+#include <algorithm>
+
 #include "daemon/cleanup/console.h"
 
 namespace tidemark::daemon {
+
+Result<void> Preview::read(const plan::Removals& removals) {
+  SubscriptionProgress progress("Checking subscriptions", removals.size());
+  cleanup::ExecuteOptions options = options_;
+  options.advance_progress = [&] { progress.advance(); };
+  Result<void> read = cleanup::read_for_dry_runs(plan_, removals, cluster_, options, observations_);
+  if (read) read_removals_.insert(removals.begin(), removals.end());
+  return read;
+}
 
 Result<Preview::Effects> Preview::predict_approved_removals(const plan::Approvals& approvals,
                                                             const std::set<std::string_view>& topics) {
   plan::Removals wanted = plan_.removals();
   if (!topics.empty()) std::erase_if(wanted, [&](const auto* removal) { return !topics.contains(removal->topic); });
   const plan::Removals approved = approvals.approved_among(std::move(wanted));
-  SubscriptionProgress progress("Checking subscriptions", approved.size());
+  if (!std::ranges::all_of(approved, [&](const auto* removal) { return read_removals_.contains(removal); })) {
+    if (const Result<void> done = read(approved); !done) return done.error();
+  }
   auto options = options_;
   Effects total;
   for (const auto& removals : cleanup::removals_by_topic(approved, approvals)) {
     auto& effects = cached_effects_[removals];
     if (effects.outcomes.empty()) {
-      options.report = [&](const auto& removal, const auto& outcome) {
-        effects.outcomes.emplace(&removal, outcome);
-        progress.advance();
-      };
-      const auto summary = cleanup::execute(plan_, approvals, removals, cluster_, options, namesakes_);
+      options.report = [&](const auto& removal, const auto& outcome) { effects.outcomes.emplace(&removal, outcome); };
+      const auto summary = cleanup::execute(plan_, approvals, removals, cluster_, options, observations_);
       if (summary.stopped) {
         cached_effects_.erase(removals);
         return *summary.stopped;

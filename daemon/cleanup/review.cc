@@ -137,6 +137,9 @@ class Review {
     const auto count = asks_about_groups_ ? plan_.groups.size() : 0;
     std::size_t index = 0;
     if (count > 0) {
+      plan::Removals open = plan_.removals();
+      std::erase_if(open, [&](const PlannedRemoval* member) { return approvals_.is_declined(*member); });
+      if (const Result<void> read = preview_.read(open); !read) return read.error();
       print_dialog_text("Nothing is removed until you confirm at the end.");
       print_dialog_text(std::string(plan::kGeneralCaution));
       index = next_unanswered(0);

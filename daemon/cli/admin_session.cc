@@ -2,9 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/use_future.hpp>
-#include <future>
+#include <algorithm>
 #include <ranges>
 #include <utility>
 
@@ -39,6 +37,11 @@ bool is_pulsar_error_body(std::string_view body) {
   return members && members->size() == 1 && members->contains("reason");
 }
 
+// The partitions of a topic share a name, and so do a scalable topic and the topic that it was migrated from.
+std::string_view delay_key(std::string_view topic) {
+  return topic.empty() ? topic : model::without_domain(model::without_partition(topic));
+}
+
 }  // namespace
 
 Result<std::unique_ptr<AdminSession>> AdminSession::create(const config::Settings& settings,
@@ -54,8 +57,10 @@ Result<std::unique_ptr<AdminSession>> AdminSession::create(const config::Setting
   session->bookie_client_ = std::move(*bookie_client);
   session->bookies_ = connection->bookies;
   session->request_timeout_ = settings.poll.request_timeout;
-  const auto poll = monitor::inventory_options_from_settings(settings, cluster, *connection);
-  const collect::RequestLimits limits{poll.stats_in_flight(), poll.topic_rate(SIZE_MAX), poll.metadata_rate(SIZE_MAX)};
+  auto poll = monitor::inventory_options_from_settings(settings, cluster, *connection);
+  poll.single_scan = true;  // A user is waiting, so the limits of a scan apply.
+  const collect::RequestLimits limits{poll.stats_in_flight(), poll.topic_rate(SIZE_MAX), poll.metadata_rate(SIZE_MAX),
+                                      poll.max_stats_in_flight()};
   session->configured_url_ = connection->seed;
   session->identity_ = connection->identity();
   session->client_ = std::move(*client);
@@ -68,13 +73,20 @@ Result<std::unique_ptr<AdminSession>> AdminSession::create(const config::Setting
   return session;
 }
 
-// This does not use run_blocking(), which installs its own signal handlers. The handlers of tidemark-cleanup must stay,
-// so that a removal can finish after Ctrl-C.
-void AdminSession::wait_for_completion(boost::asio::awaitable<void> work) {
-  auto result = boost::asio::co_spawn(io_, std::move(work), boost::asio::use_future);
-  io_.restart();
-  while (result.wait_for(Duration{0}) != std::future_status::ready) io_.run_one();
-  result.get();
+std::int64_t AdminSession::delayed_request_count(std::string_view topic) const {
+  std::int64_t count = 0;
+  for (const std::string_view key : {std::string_view(), delay_key(topic)}) {
+    if (const auto found = delayed_requests_.find(key); found != delayed_requests_.end()) count += found->second;
+  }
+  return count;
+}
+
+void AdminSession::count_delay(std::string_view topic) { ++delayed_requests_[std::string(delay_key(topic))]; }
+
+// While the client spaces its requests, as after HTTP 429, more of them would only make each check and DELETE wait.
+std::size_t AdminSession::request_limit() {
+  if (admin_client_->now() < throttled_until_) return 1;
+  return static_cast<std::size_t>(admin_client_->allowed_in_flight({configured_url_.authority()}));
 }
 
 boost::asio::awaitable<std::string> AdminSession::read_body(std::string path) {
@@ -101,9 +113,17 @@ boost::asio::awaitable<void> AdminSession::read_broker_list() {
   fetcher_->route_through_configured_url(true, has_broker_list_);
 }
 
+boost::asio::awaitable<void> AdminSession::refresh_broker_list(std::chrono::steady_clock::time_point time) {
+  co_await broker_list_read_.wait_until_open();
+  if (broker_list_requested_ > time) co_return;
+  const async::Gate::Closure reading = broker_list_read_.close(io_.get_executor());
+  broker_list_requested_ = now();
+  co_await read_broker_list();
+}
+
 Result<std::string> AdminSession::broker_metric(const std::string& broker, std::string_view name) {
   if (brokers_without_metrics_.contains(broker)) return std::string();
-  if (!has_broker_list_) wait_for_completion(read_broker_list());
+  if (!has_broker_list_) wait_for_completion(refresh_broker_list(now()));
   std::string found;
   // A broker's /metrics can have hundreds of megabytes, so filter the lines as they arrive. Endpoint::kBrokerStats
   // selects the request limits for such large responses.
@@ -136,38 +156,46 @@ Result<std::string> AdminSession::broker_metric(const std::string& broker, std::
 }
 
 cleanup::Get AdminSession::async_get() {
-  return [this](std::string path) { return fetch_from_any_broker(http::Method::kGet, std::move(path)); };
+  return [this](std::string path) { return get_in_turn(std::move(path)); };
 }
 
+boost::asio::awaitable<cleanup::Reply> AdminSession::get_in_turn(std::string path) {
+  // The positions, the consumers and the namespace's policies are the last inputs of a check, so they go first.
+  const pulsar::Route route = parse_cleanup_path(path);
+  const bool is_urgent = route.topic.empty() || route.endpoint == pulsar::Endpoint::kStats ||
+                         route.endpoint == pulsar::Endpoint::kInternalStats;
+  const RequestSlots::Slot slot = co_await slots_.take(is_urgent);
+  cleanup::Reply reply = co_await fetch_from_any_broker(http::Method::kGet, std::move(path));
+  co_return reply;
+}
+
+// A DELETE takes no slot, because it must closely follow its guards. Each running topic sends one at a time.
 cleanup::Reply AdminSession::send_delete(cleanup::Permit /*permit*/, const std::string& path,
                                          std::function<bool()> may_send) {
-  may_send_delete_ = std::move(may_send);
-  auto reply = wait_for(fetch_from_any_broker(http::Method::kDelete, path));
-  may_send_delete_ = nullptr;
-  if (reply.may_retry_delete) ++delayed_request_count_;
+  const Change change{.may_send = std::move(may_send)};
+  auto reply = wait_for(fetch_from_any_broker(http::Method::kDelete, path, &change));
+  if (reply.may_retry_delete) count_delay(parse_cleanup_path(path).topic);
   return reply;
 }
 
-cleanup::Reply AdminSession::delete_property(const std::string& path) {
-  return wait_for(fetch_from_any_broker(http::Method::kDelete, path));
-}
-
 cleanup::Reply AdminSession::send_put(const std::string& path, const std::string& json) {
-  return wait_for(fetch_from_any_broker(http::Method::kPut, path, json));
+  const Change change{.json = json};
+  return wait_for(fetch_from_any_broker(http::Method::kPut, path, &change));
 }
 
 boost::asio::awaitable<cleanup::Reply> AdminSession::fetch_from_any_broker(http::Method method, std::string path,
-                                                                           std::string json) {
+                                                                           const Change* change) {
   const collect::QueueId queue{configured_url_.authority()};
   auto status = collect::JobStatus::kDone;
-  auto reply = co_await fetch(method, path, queue, &status, std::move(json));
+  const auto started = now();
+  auto reply = co_await fetch(method, path, queue, &status, change);
   // The client refuses redirects to hosts outside the broker list. The target may be a new broker, so refresh the list.
   // A GET is then retried here; for a DELETE, the caller decides.
   const bool redirect_rejected = reply.status == 0 && reply.error.code() == Errc::kHttpStatus;
   if (!redirect_rejected) co_return reply;
-  co_await read_broker_list();
+  co_await refresh_broker_list(started);
   if (method == http::Method::kGet) co_return co_await fetch(method, path, queue, &status);
-  reply.may_retry_delete = std::exchange(last_redirected_delete_path_, path) != path;
+  reply.may_retry_delete = redirected_delete_paths_.insert(path).second;
   co_return reply;
 }
 
@@ -204,18 +232,30 @@ boost::asio::awaitable<collect::JobStatus> AdminSession::run_lookup(const cleanu
 
 boost::asio::awaitable<cleanup::Reply> AdminSession::fetch(http::Method method, std::string path,
                                                            collect::QueueId queue, collect::JobStatus* status,
-                                                           std::string json) {
+                                                           const Change* change) {
+  constexpr Duration kMaxNormalWait{250};
+  constexpr Duration kThrottledTime = std::chrono::seconds{5};
   cleanup::Reply reply;
   if (*status == collect::JobStatus::kPostponed) co_return reply;
   const inventory::Request request{parse_cleanup_path(path), model::Target::kBroker, configured_url_.authority(), path};
-  collect::Call call{request, queue, http::append_to(reply.body), [&reply] { reply.body.clear(); }, method};
-  call.json = std::move(json);
-  if (method == http::Method::kDelete) call.may_send = may_send_delete_;
+  collect::Call call{request, queue, http::append_to(reply.body)};
+  call.method = method;
+  if (change != nullptr) {
+    call.json = change->json;
+    call.may_send = change->may_send;
+  }
+  int attempts = 0;
+  call.on_attempt = [&] {
+    ++attempts;
+    reply.body.clear();
+  };
   const auto started = admin_client_->now();
   const auto response = co_await admin_client_->send(call);
   // If the request waited over two seconds to be sent, a consumer may have connected meanwhile. Raising the counter
   // makes the cleanup repeat its safety checks. Shorter waits are normal under the rate limit.
-  if (response.attempt.sent - started > std::chrono::seconds{2}) ++delayed_request_count_;
+  if (response.attempt.sent - started > std::chrono::seconds{2}) count_delay(request.topic);
+  if (attempts == 1 && response.attempt.sent - started > kMaxNormalWait)
+    throttled_until_ = admin_client_->now() + kThrottledTime;
   if (response.delivery == collect::Delivery::kPostponed) *status = collect::JobStatus::kPostponed;
   reply.may_retry_delete = response.delivery == collect::Delivery::kRepeatable;
   reply.failed_on_message_format = response.attempt.failed_on_message_format();

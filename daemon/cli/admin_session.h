@@ -1,6 +1,7 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
+#include <cstddef>
 #include <functional>
 #include <map>
 #include <memory>
@@ -13,26 +14,29 @@
 #include "cleanup/bookies/bookie_api.h"
 #include "cleanup/guard.h"
 #include "config/settings.h"
+#include "daemon/cli/request_slots.h"
 #include "daemon/cli/suspension_counter.h"
 #include "http/client/client.h"
+#include "http/spawn.h"
 #include "poller/collect/dispatcher.h"
 #include "poller/collect/fetch.h"
 
 namespace tidemark::daemon {
 
 // Sends blocking requests to the cluster's URL, with the same client, credentials and redirect rules as a scan. The URL
-// may be a broker, a load balancer or a proxy. Not thread-safe.
+// may be a broker, a load balancer or a proxy. The tasks of its scheduler can share it.
 class AdminSession final : public cleanup::BookieApi {
  public:
   // Returns kConfig if the URL or a TLS file is invalid. Sends no request.
   static Result<std::unique_ptr<AdminSession>> create(const config::Settings& settings, const config::Cluster& cluster);
 
   // Counts the requests that were delayed or must be repeated. When it rises, the cleanup repeats its safety checks.
-  std::int64_t delayed_request_count() const override { return delayed_request_count_; }
+  std::int64_t delayed_request_count(std::string_view topic) const override;
+  std::size_t request_limit() override;
   std::int64_t suspension_count() override { return suspensions_.count(time_asleep()); }
   // Returns a function that sends asynchronous GET requests to the cluster.
   cleanup::Get async_get() override;
-  void wait_for_completion(boost::asio::awaitable<void> work) override;
+  cleanup::Scheduler& scheduler() override { return scheduler_; }
   // Returns the lines of the broker's /metrics that start with `name`.
   Result<std::string> broker_metric(const std::string& broker, std::string_view name) override;
   // See cleanup::WriteAccess::send_delete.
@@ -56,26 +60,41 @@ class AdminSession final : public cleanup::BookieApi {
   const std::string& identity() const { return identity_; }  // See Connection::identity().
 
  private:
+  // What a PUT or a DELETE needs beside its path.
+  struct Change {
+    std::string json = {};
+    std::function<bool()> may_send = {};
+  };
+
+  void count_delay(std::string_view topic);
   boost::asio::awaitable<void> read_broker_list();
+  // Reads the broker list, unless such a read has started since `time`.
+  boost::asio::awaitable<void> refresh_broker_list(std::chrono::steady_clock::time_point time);
   // Sends a GET request to the cluster's URL and returns the response body.
   boost::asio::awaitable<std::string> read_body(std::string path);
   // Sends one request. All requests of a job, such as one topic's lookups, share `*status`. If the client postpones a
   // request, `*status` becomes kPostponed and the job's remaining requests are not sent.
   boost::asio::awaitable<cleanup::Reply> fetch(http::Method method, std::string path, collect::QueueId queue,
-                                               collect::JobStatus* status, std::string json = "");
+                                               collect::JobStatus* status, const Change* change = nullptr);
   boost::asio::awaitable<cleanup::Reply> fetch_from_any_broker(http::Method method, std::string path,
-                                                               std::string json = "");
+                                                               const Change* change = nullptr);
+  boost::asio::awaitable<cleanup::Reply> get_in_turn(std::string path);
   boost::asio::awaitable<collect::JobStatus> run_lookup(const cleanup::Lookup* lookup, collect::QueueId queue,
                                                         std::map<std::string, Error>* errors);
   boost::asio::awaitable<cleanup::Reply> send_to_bookie(std::string name, std::string path, http::GetOptions options);
 
   boost::asio::io_context io_{1};
+  cleanup::Scheduler scheduler_{io_};
+  RequestSlots slots_{[this] { return request_limit(); }};
+  collect::Instant throttled_until_;
   bool has_broker_list_ = false;
-  std::int64_t delayed_request_count_ = 0;
+  async::Gate broker_list_read_;  // closed during refresh_broker_list()
+  std::chrono::steady_clock::time_point broker_list_requested_;
+  // By topic, without its domain and partition. The empty name counts the requests that are about no topic.
+  std::map<std::string, std::int64_t, std::less<>> delayed_requests_;
   SuspensionCounter suspensions_{time_asleep()};
-  std::function<bool()> may_send_delete_;          // set during send_delete()
   std::set<std::string> brokers_without_metrics_;  // brokers whose /metrics this client cannot access
-  std::string last_redirected_delete_path_;        // the path of the last DELETE whose redirect was rejected
+  std::set<std::string> redirected_delete_paths_;  // of the DELETEs whose redirect was rejected
   urls::ClusterUrl configured_url_;
   std::string identity_;
   std::unique_ptr<http::Client> client_;

@@ -107,62 +107,96 @@ bool omits_delay_and_encryption_headers(std::string_view pulsar_version) {
 }
 
 // True if the entry is delayed beyond the present. A time that cannot be parsed counts as delayed.
-bool may_be_delayed(const Reply& entry) {
-  const std::string header = message_header(entry, "x-pulsar-deliver-at-time");
-  if (header.empty()) return false;
-  const OptionalTime due_ms = parse_iso8601(header);
+bool may_be_delayed(const InspectedEntry& entry) {
+  if (entry.deliver_at.empty()) return false;
+  const OptionalTime due_ms = parse_iso8601(entry.deliver_at);
   return !due_ms || *due_ms > SystemClock{}.now();
 }
 
-boost::asio::awaitable<void> get_into(Get get, std::string path, Reply* reply) { *reply = co_await get(path); }
+// What the requests for one topic's sample share.
+struct SampleRequests {
+  const model::TopicView* topic = nullptr;
+  InspectedEntries* entries = nullptr;
+  std::map<model::Position, InspectedEntry> found = {};
+  std::map<model::Position, Error> errors = {};
+  bool reads_by_number = false;
+};
 
-boost::asio::awaitable<void> get_concurrently(Get get, std::vector<std::string> paths, std::vector<Reply>* replies) {
-  const auto executor = co_await boost::asio::this_coro::executor;
-  async::Tasks requests(executor);
-  for (std::size_t i = 0; i < paths.size(); ++i) requests.spawn("request", get_into(get, paths[i], &replies->at(i)));
-  co_await requests.join();
+boost::asio::awaitable<void> inspect_entry(Get get, model::Position position, SampleRequests* requests) {
+  const std::string by_position = entry_path(*requests->topic, position);
+  const std::string by_number = numbered_entry_path(*requests->topic, position);
+  const bool reads_by_number = requests->reads_by_number;
+  const std::string& path = reads_by_number ? by_number : by_position;
+  Reply reply = co_await get(path);
+  // A broker that cannot decompress an entry, such as one chunk of a message, never responds to a request by
+  // position. A request by number returns that error, which tells it apart from a bookie that hangs.
+  if (reply.error.code() == Errc::kTimeout && !reads_by_number) {
+    Reply second_reply = co_await get(by_number);
+    if (second_reply.failed_on_message_format) {
+      requests->reads_by_number = true;
+      reply = std::move(second_reply);
+    }
+  }
+  if (reply.status == 404) co_return;  // The broker has deleted the ledger since it was listed.
+  if (reply.failed_on_message_format) {
+    requests->found[position].has_unreadable_format = true;
+  } else if (reply.ok()) {
+    InspectedEntry& entry = requests->found[position];
+    entry.is_encrypted = message_header(reply, "x-pulsar-is-encrypted") == "true";
+    entry.is_dead_letter = has_dead_letter_property(reply);
+    entry.deliver_at = message_header(reply, "x-pulsar-deliver-at-time");
+    // An entry's number changes when the broker deletes a ledger.
+    if (requests->entries != nullptr && !reads_by_number) requests->entries->emplace(by_position, entry);
+  } else {
+    requests->errors.emplace(position, reply.error);
+  }
 }
 
 }  // namespace
 
-std::vector<Reply> AdminApi::get_all(const std::vector<std::string>& paths) {
-  std::vector<Reply> replies(paths.size());
-  wait_for_completion(get_concurrently(async_get(), paths, &replies));
-  return replies;
+void AdminApi::sleep_until(std::chrono::steady_clock::time_point time) {
+  if (time > now()) wait_for_completion(async::sleep_for(std::chrono::ceil<Duration>(time - now())));
 }
 
 Reply AdminApi::wait_for(boost::asio::awaitable<Reply> work) { return wait_for<Reply>(std::move(work)); }
 
 boost::asio::awaitable<Result<plan::MessageSample>> sample_messages(Get get, const model::TopicView* topic,
                                                                     model::Position from, std::string pulsar_version,
-                                                                    model::ProtectionMarks* marks) {
+                                                                    model::ProtectionMarks* marks,
+                                                                    InspectedEntries* known) {
+  const auto executor = co_await boost::asio::this_coro::executor;
+  async::Tasks tasks(executor);
+  SampleRequests requests{.topic = topic, .entries = known};
+  // The first request goes alone, so that a bookie that hangs gets only one.
+  bool may_overlap = false;
+  for (const auto& position : sample_positions(topic->ledgers, from)) {
+    const std::string path = entry_path(*topic, position);
+    if (known != nullptr && known->contains(path)) {
+      requests.found.emplace(position, known->at(path));
+    } else if (may_overlap) {
+      tasks.spawn("request", inspect_entry(get, position, &requests));
+    } else {
+      co_await inspect_entry(get, position, &requests);
+      if (!requests.errors.empty()) break;
+      may_overlap = known != nullptr;
+    }
+  }
+  co_await tasks.join();
+
   const bool omits_headers = omits_delay_and_encryption_headers(pulsar_version);
   plan::MessageSample sample;
-  bool reads_by_number = false;
-  for (const auto& position : sample_positions(topic->ledgers, from)) {
-    const std::string by_position = entry_path(*topic, position);
-    const std::string by_number = numbered_entry_path(*topic, position);
-    const std::string& path = reads_by_number ? by_number : by_position;
-    Reply reply = co_await get(path);
-    // A broker that cannot decompress an entry, such as one chunk of a message, never responds to a request by
-    // position. A request by number returns that error, which tells it apart from a bookie that hangs.
-    if (reply.error.code() == Errc::kTimeout && !reads_by_number) {
-      Reply second_reply = co_await get(by_number);
-      reads_by_number = second_reply.failed_on_message_format;
-      if (reads_by_number) reply = std::move(second_reply);
-    }
-    if (reply.status == 404) continue;  // The broker has deleted the ledger since it was listed.
-    if (reply.failed_on_message_format) {
+  for (const auto& [position, entry] : requests.found) {
+    if (entry.has_unreadable_format) {
       sample.obstacle = "the admin API cannot return messages of their format";
       continue;
     }
-    if (!reply.ok()) co_return reply.error;
     if (omits_headers) sample.obstacle = "Pulsar 2.8.0 does not report whether they are delayed or encrypted";
-    if (message_header(reply, "x-pulsar-is-encrypted") == "true") sample.obstacle = "they are encrypted";
-    if (may_be_delayed(reply)) sample.newest_delayed = position;
-    if (has_dead_letter_property(reply))
+    if (entry.is_encrypted) sample.obstacle = "they are encrypted";
+    if (may_be_delayed(entry)) sample.newest_delayed = position;
+    if (entry.is_dead_letter)
       marks->all.emplace(model::without_partition(topic->name), model::Protection::kDeadLetter, "");
   }
+  if (!requests.errors.empty()) co_return requests.errors.begin()->second;
   co_return sample;
 }
 

@@ -1,10 +1,11 @@
 #pragma once
 // Read-only admin API requests for the safety checks that need more data than a scan collects. The checks are
-// coroutines, because `tidemark plan` runs many at once; tidemark-cleanup runs them one by one. Pointer arguments must
+// coroutines, because `tidemark plan` runs many at once; tidemark-cleanup waits for them. Pointer arguments must
 // outlive the coroutine.
 
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -17,6 +18,7 @@
 #include "base/lookup.h"
 #include "base/result.h"
 #include "base/time.h"
+#include "cleanup/scheduler.h"
 #include "model/names.h"
 #include "plan/plan.h"
 #include "pulsar/paths.h"
@@ -54,25 +56,36 @@ struct Reply {
 // Sends a GET request and follows redirects to the topic's broker.
 using Get = std::function<boost::asio::awaitable<Reply>(std::string path)>;
 
-// A blocking interface to Pulsar's admin API, used by tidemark-cleanup.
+// How many tasks the cleanup starts for the topics of a plan, and for the partitions of each. The AdminApi decides how
+// many of their requests are in flight.
+inline constexpr std::size_t kTopicsAtOnce = 16;
+inline constexpr std::size_t kPartitionsAtOnce = 5;
+
+// A blocking interface to Pulsar's admin API, used by tidemark-cleanup. Other tasks of its scheduler run during a call.
 class AdminApi {
  public:
   virtual ~AdminApi() = default;
 
-  // Counts the requests that were delayed for seconds, plus the failed DELETEs that need a retry. If the count rises
-  // after a subscription's safety checks, repeat the checks, because a consumer may have connected during the delay.
-  virtual std::int64_t delayed_request_count() const = 0;
+  // Counts the requests that were delayed for seconds, plus the failed DELETEs that need a retry, unless they were
+  // about another topic. If the count rises after a subscription's safety checks, repeat the checks, because a consumer
+  // may have connected during the delay.
+  virtual std::int64_t delayed_request_count(std::string_view topic) const = 0;
+  // How many GET requests may be in flight now. Further ones wait.
+  virtual std::size_t request_limit() { return kTopicsAtOnce; }
 
   // Counts how often the process or its machine was suspended. now() may stand still during that time.
   virtual std::int64_t suspension_count() = 0;
 
   // The clock that times the reads and the removals.
   virtual std::chrono::steady_clock::time_point now() const { return std::chrono::steady_clock::now(); }
+  // Waits until now() has reached `time`.
+  virtual void sleep_until(std::chrono::steady_clock::time_point time);
 
+  virtual Scheduler& scheduler() = 0;
   // Returns the function with which coroutines send GET requests through this API.
   virtual Get async_get() = 0;
   // wait_for_completion() and wait_for() block until `work` has finished. Do not call them from a coroutine.
-  virtual void wait_for_completion(boost::asio::awaitable<void> work) = 0;
+  void wait_for_completion(boost::asio::awaitable<void> work) { scheduler().run(std::move(work)); }
   template <class T>
   T wait_for(boost::asio::awaitable<T> work) {
     std::optional<T> result;
@@ -84,8 +97,6 @@ class AdminApi {
   Reply wait_for(boost::asio::awaitable<Reply> work);
 
   Reply get(const std::string& path) { return wait_for(async_get()(path)); }
-  // Sends all requests at once, and returns their replies in the same order.
-  std::vector<Reply> get_all(const std::vector<std::string>& paths);
 
   // Returns the lines that start with `name` on the /metrics page of the broker with the ID `broker`, or an empty
   // string if this client has no access to that page. Behind a load balancer, the result may also have lines from
@@ -124,12 +135,23 @@ boost::asio::awaitable<Result<void>> read_protecting_policies(Get get, std::stri
 boost::asio::awaitable<Result<void>> read_topic_policy(Get get, std::string topic, pulsar::Endpoint endpoint,
                                                        model::TopicPolicies* policies);
 
+// What the checks need to know of one stored entry.
+struct InspectedEntry {
+  bool has_unreadable_format = false;
+  bool is_encrypted = false;
+  bool is_dead_letter = false;
+  std::string deliver_at = {};  // the header's value; empty if the entry is not delayed
+};
+// By request path. An entry never changes once it is stored, and a cluster never reuses a ledger's ID.
+using InspectedEntries = std::map<std::string, InspectedEntry>;
+
 // Reads a few messages after `from` to find dead letters and delayed messages, which statistics can miss. Adds a
 // dead-letter topic to `marks`. Loads the topic. Fails if one of those messages cannot be read for another reason than
-// its format.
+// its format. With `known`, it requests only the entries that are not there, several at once, and adds them.
 boost::asio::awaitable<Result<plan::MessageSample>> sample_messages(Get get, const model::TopicView* topic,
                                                                     model::Position from, std::string pulsar_version,
-                                                                    model::ProtectionMarks* marks);
+                                                                    model::ProtectionMarks* marks,
+                                                                    InspectedEntries* known = nullptr);
 
 // A sequence of requests about one topic or namespace, with the code that stores their results.
 struct Lookup {

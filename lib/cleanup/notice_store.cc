@@ -68,18 +68,13 @@ void write_notices(AdminApi& api, const Put& put, const NoticeChanges& changes, 
 
 NoticePolicies read_notice_policies(AdminApi& api, const model::BrokerDefaults& defaults,
                                     const std::set<std::string>& namespaces) {
-  constexpr std::size_t kMaxAtOnce = 16;
   NoticePolicies read;
   read.snapshot.defaults = defaults;
   read.snapshot.at_ms = SystemClock{}.now();
   const std::vector<std::string> names(namespaces.begin(), namespaces.end());
-  for (std::size_t start = 0; start < names.size(); start += kMaxAtOnce) {
-    std::vector<std::string> paths;
-    for (std::size_t i = start; i < std::min(names.size(), start + kMaxAtOnce); ++i)
-      paths.push_back(pulsar::policies_path(names[i]));
-    const std::vector<Reply> replies = api.get_all(paths);
-    for (std::size_t i = 0; i < replies.size(); ++i) add_notice_policies(names[start + i], replies[i], read);
-  }
+  api.scheduler().for_each(names.size(), kTopicsAtOnce, [&](std::size_t i) {
+    add_notice_policies(names[i], api.get(pulsar::policies_path(names[i])), read);
+  });
   return read;
 }
 

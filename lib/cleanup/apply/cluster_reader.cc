@@ -8,9 +8,15 @@
 #include "cleanup/namespace_properties.h"
 #include "model/version.h"
 #include "pulsar/cluster_responses.h"
+#include "pulsar/internal_stats.h"
 #include "pulsar/paths.h"
 
 namespace tidemark::cleanup {
+namespace {
+
+std::string change_events_of(const std::string& ns) { return "persistent://" + ns + "/__change_events"; }
+
+}  // namespace
 
 Result<void> ClusterReader::read_broker_settings() {
   // Test the URL and the credentials by requesting the cluster list and the version. Only one of them must succeed,
@@ -118,26 +124,59 @@ void ClusterReader::restore_closed_cursors(const std::string& topic, pulsar::Int
   }
 }
 
-FunctionRegistry& ClusterReader::functions() {
+Result<void> ClusterReader::protect_if_used_by_function(SubscriptionOnTopic subscription,
+                                                        model::ProtectionMarks& marks) {
+  const Scheduler::Section section(api_.scheduler(), is_reading_functions_);
   const std::int64_t interruptions = now().interruptions;
   if (std::exchange(interruptions_before_functions_, interruptions) != interruptions) functions_.expire_cache();
-  return functions_;
+  return api_.wait_for(functions_.protect_if_used_by_function(std::move(subscription), &marks));
 }
 
-bool ClusterReader::has_fresh_policies(const std::string& ns) const {
-  const auto cached = policies_by_namespace_.find(ns);
-  return cached != policies_by_namespace_.end() && cached->second.freshness.is_fresh(now());
-}
-
-Result<std::optional<model::NamespaceView>> ClusterReader::read_namespace_policies(const std::string& ns) {
-  CachedPolicies& cached = policies_by_namespace_[ns];
+Result<ClusterReader::Policies> ClusterReader::read_namespace_policies(const std::string& ns) {
+  Namespace& known = namespaces_[ns];
+  const Scheduler::Section section(api_.scheduler(), known.is_reading_policies);
   const Moment start = now();
-  if (cached.freshness.is_fresh(start)) return cached.policies;
+  if (known.policies.freshness.is_fresh(start)) return known.policies;
   Result<std::optional<NamespacePolicies>> read = cleanup::read_namespace_policies(api_, ns);
   if (!read) return read.error();
-  cached.policies = *read ? std::optional(std::move((*read)->view)) : std::nullopt;
-  cached.freshness.record_read(start, now());
-  return cached.policies;
+  known.policies.view = *read ? std::make_shared<const model::NamespaceView>(std::move((*read)->view)) : nullptr;
+  known.policies.freshness.record_read(start, now());
+  return known.policies;
+}
+
+std::optional<Moment> ClusterReader::prove_no_topic_policies(const std::string& ns) {
+  // A tenant admin cannot read the broker's defaults. Only the applied policies of each topic then show them.
+  if (settings_.defaults.cluster.empty() || plan::is_three_part_namespace(ns)) return std::nullopt;
+  Namespace& known = namespaces_[ns];
+  const Scheduler::Section section(api_.scheduler(), known.is_reading_change_events);
+  const Moment start = now();
+  if (!known.may_have_topic_policies && !known.without_topic_policies.is_fresh(start)) {
+    known.may_have_topic_policies = !read_lack_of_topic_policies(ns);
+    known.without_topic_policies_at = start;
+    known.without_topic_policies.record_read(start, now());
+  }
+  if (known.may_have_topic_policies) return std::nullopt;
+  return known.without_topic_policies_at;
+}
+
+// Pulsar stores all topic policies of a namespace in __change_events.
+bool ClusterReader::read_lack_of_topic_policies(const std::string& ns) {
+  const std::string topic = change_events_of(ns);
+  const Result<pulsar::InternalStats> stats =
+      api_.read(pulsar::internal_stats_path(topic), pulsar::decode_internal_stats);
+  if (!stats || !pulsar::is_empty(*stats)) return false;
+  // If a partitioned topic has the same name, the policies are there.
+  const Reply partitions = api_.get(pulsar::partitions_path(topic));
+  if (!partitions.is_not_found_by_pulsar) {
+    const auto metadata = pulsar::decode_partitions(partitions.body);
+    if (!partitions.ok() || !metadata || metadata->partitions > 0) return false;
+  }
+  // An operator can change the defaults while the broker runs.
+  Result<model::BrokerDefaults> defaults =
+      api_.read(pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration), pulsar::decode_runtime_configuration);
+  if (!defaults || defaults->cluster != settings_.defaults.cluster) return false;
+  settings_.defaults = std::move(*defaults);
+  return true;
 }
 
 Result<std::set<std::string>> ClusterReader::read_topic_list(const std::string& ns) {
@@ -150,24 +189,19 @@ Result<std::set<std::string>> ClusterReader::read_topic_list(const std::string& 
 }
 
 ClusterReader::TopicMetadata ClusterReader::read_topic_metadata(const std::string& topic) {
-  return std::move(read_metadata_of_topics({topic}).front());
+  load_change_events(std::string(model::namespace_of(topic)));
+  return to_topic_metadata(topic, api_.get(pulsar::internal_info_path(topic)));
 }
 
-std::vector<ClusterReader::TopicMetadata> ClusterReader::read_metadata_of_topics(
-    const std::vector<std::string>& topics) {
-  std::vector<std::string> paths;
-  for (const std::string& topic : topics) {
-    const std::string ns(model::namespace_of(topic));
-    // Load the namespace's __change_events topic first, by listing its subscriptions. Otherwise, on Pulsar 4, the
-    // internal-info request would load every topic of a bundle (see inventory::NamespaceLoads). The response is
-    // ignored, because __change_events may not exist.
-    if (namespaces_with_change_events_loaded_.insert(ns).second)
-      api_.get(pulsar::topic_resource_path("persistent://" + ns + "/__change_events", "subscriptions"));
-    paths.push_back(pulsar::internal_info_path(topic));
-  }
-  std::vector<TopicMetadata> metadata;
-  for (const Reply& reply : api_.get_all(paths)) metadata.push_back(to_topic_metadata(topics[metadata.size()], reply));
-  return metadata;
+// Loads the namespace's __change_events topic, by listing its subscriptions. Otherwise, on Pulsar 4, an internal-info
+// request would load every topic of a bundle (see inventory::NamespaceLoads). The response is ignored, because
+// __change_events may not exist.
+void ClusterReader::load_change_events(const std::string& ns) {
+  Namespace& known = namespaces_[ns];
+  if (known.has_loaded_change_events) return;
+  const Scheduler::Section section(api_.scheduler(), known.is_reading_change_events);
+  if (!known.has_loaded_change_events) api_.get(pulsar::topic_resource_path(change_events_of(ns), "subscriptions"));
+  known.has_loaded_change_events = true;
 }
 
 ClusterReader::TopicMetadata ClusterReader::to_topic_metadata(const std::string& topic, const Reply& reply) {

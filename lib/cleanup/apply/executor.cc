@@ -15,6 +15,7 @@
 #include "base/url.h"
 #include "cleanup/apply/execution_state.h"
 #include "cleanup/apply/live_topic.h"
+#include "cleanup/apply/observations.h"
 #include "cleanup/apply/recheck.h"
 #include "pulsar/internal_info.h"
 #include "pulsar/paths.h"
@@ -30,8 +31,6 @@ constexpr const char* kDelayedChecksError =
     "slow or failing requests keep delaying the check; repeat the command when the broker is stable";
 constexpr const char* kExcludedNamespaceReason = "clusters[].namespaces leaves out its namespace";
 constexpr const char* kSubscriptionStillExistsError = "the broker accepted the removal, but the subscription exists";
-
-using SteadyClock = std::chrono::steady_clock;
 
 // Returns the admin API path that deletes a subscription. The name is percent-encoded twice, because the broker decodes
 // it twice. Dots are encoded too, because ".." would address the topic itself.
@@ -74,9 +73,17 @@ void add_warnings(const Recheck& check, Outcome& outcome) {
 // deletions and provides fresh data for the next safety checks.
 class TopicCleanup {
  public:
-  TopicCleanup(ExecutionState& run, LiveTopic topic, const plan::Removals& removals)
-      : run_(run), topic_(std::move(topic)), removals_(removals), removal_tracker_(run.approvals) {
-    for (const auto& [name, partition] : topic_.partitions()) checked_views_[name] = partition.view;
+  // `number` is the topic's in the TopicOrder. A dry run passes `observed`, which holds `topic`, and sends no request.
+  TopicCleanup(ExecutionState& run, std::size_t number, LiveTopic& topic, const plan::Removals& removals,
+               const ObservedTopic* observed = nullptr)
+      : run_(run),
+        number_(number),
+        topic_(topic),
+        observed_(observed),
+        removals_(removals),
+        removal_tracker_(run.approvals) {
+    if (observed != nullptr) read_error_ = observed->error;
+    record_checked_views();
   }
 
   // Returns false if the last read of the topic has failed.
@@ -87,7 +94,7 @@ class TopicCleanup {
         std::ranges::partition_point(removals_, [&](const auto* one) { return run_.approvals.is_approved(*one); });
     process_all({removals_.begin(), unapproved});
     process_all({unapproved, removals_.end()});
-    finish_batch();
+    finish_last_batch();
     return !read_error_;
   }
 
@@ -97,21 +104,25 @@ class TopicCleanup {
     for (const auto* removal : removals) {
       if (!run_.wait_for_next_removal()) break;
       removal_tracker_.removed.insert(removal->subscription);
-      auto outcome = process(*removal);
-      if (!outcome.passed_checks()) removal_tracker_.cancel_removal(removal->subscription);
-      batch_.emplace_back(removal, std::move(outcome));
+      std::optional<Outcome> outcome = process(*removal);
+      if (!outcome || !outcome->passed_checks()) removal_tracker_.cancel_removal(removal->subscription);
+      if (!outcome) break;
+      if (run_.must_check(*removal)) run_.order.count_removal();
+      batch_.emplace_back(removal, std::move(*outcome));
     }
   }
 
-  bool subscription_exists(const plan::PlannedRemoval& removal) const {
-    return std::ranges::any_of(
-        removal.cursors, [&](const auto& one) { return topic_.find(one.topic, removal.subscription) != nullptr; });
+  void record_checked_views() {
+    for (const auto& [name, partition] : topic_.partitions()) {
+      checked_views_[name] = partition.view;
+      for (const model::CursorView& cursor : partition.view->cursors) {
+        if (cursor.consumers > 0) run_.summary.connected.insert(cursor.name);
+      }
+    }
   }
 
-  // A dry run reads each input once.
-  bool has_batch_ended() const {
-    return run_.is_dry_run() ? !is_read_ : !batch_freshness_.is_fresh(run_.cluster.now());
-  }
+  bool must_stop() { return !(has_removed_partition_ ? run_.may_finish_removal() : run_.may_continue()); }
+
   // Makes the next removal read the topic again.
   void end_batch() {
     batch_freshness_.expire();
@@ -121,24 +132,29 @@ class TopicCleanup {
   // `cursors` is the freshness of the positions and consumers.
   bool has_fresh_inputs(const Freshness& cursors) const {
     const Moment now = run_.cluster.now();
+    if (run_.is_reading_namesakes) return false;
     return slow_round_.is_fresh(now) || (cursors.is_fresh(now) && topic_.has_fresh_policies() &&
-                                         run_.rules_freshness.is_fresh(now) && run_.namesakes_freshness.is_fresh(now));
+                                         run_.rules_freshness.is_fresh(now) && run_.has_fresh_namesakes());
+  }
+
+  // True if `latest_check_` still holds. It does not reflect the rules and namesakes that other topics have read since.
+  bool has_fresh_check() const {
+    const Moment now = run_.cluster.now();
+    return has_fresh_inputs(batch_freshness_) &&
+           (slow_round_.is_fresh(now) || (checked_rules_.is_fresh(now) && checked_namesakes_.is_fresh(now)));
   }
 
   // Reads the inputs of the checks that are not fresh, the slowest first. `read_cursors` reads the positions and
   // consumers, and records that in `cursors`.
   Result<void> read_stale_inputs(const Freshness& cursors, const std::function<Result<void>()>& read_cursors) {
-    if (!run_.namesakes_freshness.is_fresh(run_.cluster.now())) {
-      run_.namesakes.expire();
-      run_.read_namesakes();
-    }
-    if (run_.summary.stopped) return *run_.summary.stopped;
+    if (!run_.has_fresh_namesakes()) run_.refresh_namesakes();
+    if (must_stop()) return *run_.summary.stopped;
     Result<void> read = topic_.refresh_topic_policies();
     if (read && !cursors.is_fresh(run_.cluster.now())) read = read_cursors();
     if (read) read = topic_.refresh_namespace_policies();
     if (!read) return read;
     if (!run_.rules_freshness.is_fresh(run_.cluster.now())) run_.read_rules();
-    if (run_.summary.stopped) return *run_.summary.stopped;
+    if (must_stop()) return *run_.summary.stopped;
     return {};
   }
 
@@ -166,7 +182,7 @@ class TopicCleanup {
       if (is_interrupted) continue;
       // Several slow inputs can outlast each other in every round. From the third round on, they count as one read.
       round.record_read(start, checked_at_);
-      if (++rounds > 2 && round.is_fresh(checked_at_)) {
+      if (++rounds > 2 && round.is_fresh(checked_at_) && !run_.is_reading_namesakes) {
         if (&cursors == &batch_freshness_) slow_round_ = round;
         return {};
       }
@@ -178,21 +194,49 @@ class TopicCleanup {
   Result<void> start_batch() {
     finish_batch();
     // finish_batch() may have just read the topic.
-    if (!read_error_ && has_batch_ended()) read_topic();
+    if (!read_error_ && !batch_freshness_.is_fresh(run_.cluster.now())) read_topic();
     if (read_error_) return *read_error_;
     return {};
   }
 
-  Result<void> prepare_checks(const plan::PlannedRemoval& removal) {
-    if (read_error_) return *read_error_;
-    if (run_.is_dry_run()) {
-      const Result<void> read = topic_.check_functions(removal.subscription);
-      return read && has_batch_ended() ? start_batch() : read;
+  // Samples the messages before the topic's first check, so that a slow bookie neither ages the positions nor lengthens
+  // the batch. Then waits until the DELETE could follow the check at once.
+  void prepare_first_check() {
+    if (const Result<void> sampled = topic_.sample(topic_.partition_names()); !sampled) {
+      read_error_ = sampled.error();
+      return;
     }
+    run_.scheduler.wait_until([this] { return run_.order.may_begin_check(number_); });
+    while (run_.api.now() < run_.order.next_check() && run_.may_continue()) run_.sleep_until(run_.order.next_check());
+    run_.order.begin_check(number_, run_.api.now());
+  }
+
+  bool has_turn_to_delete() const {
+    return run_.order.may_remove(number_) && !run_.is_waiting_for_rate && run_.api.now() >= run_.next_deletion;
+  }
+
+  // Makes all inputs fresh at a moment at which a DELETE may leave. The caller must not wait before it sends one.
+  Result<void> prepare_checks(const plan::PlannedRemoval& removal) {
+    if (observed_ != nullptr && observed_->function_errors.contains(removal.subscription))
+      return observed_->function_errors.at(removal.subscription);
+    if (observed_ == nullptr && !std::exchange(has_begun_checks_, true)) prepare_first_check();
+    if (read_error_) return *read_error_;
+    if (observed_ != nullptr) return {};
     // Check a scalable topic before every removal, because the broker removes its subscription even if a consumer is
     // connected.
     if (model::is_scalable(removal.topic)) end_batch();
-    return refresh_inputs(removal, batch_freshness_, [this] { return start_batch(); });
+    while (true) {
+      if (Result<void> read = refresh_inputs(removal, batch_freshness_, [this] { return start_batch(); }); !read)
+        return read;
+      if (has_turn_to_delete()) return {};
+      remember_use(removal);
+      run_.scheduler.wait_until([this] { return run_.order.may_remove(number_); });
+      const Scheduler::Section queue(run_.scheduler, run_.is_waiting_for_rate);
+      run_.sleep_until(run_.next_deletion);
+      if (must_stop()) return *run_.summary.stopped;
+      checked_at_ = run_.cluster.now();
+      if (has_fresh_inputs(batch_freshness_)) return {};
+    }
   }
 
   // Sets `latest_check_` for the partitions of `cursors`. See add_guards_of_run() for the result.
@@ -204,15 +248,20 @@ class TopicCleanup {
     }
     if (const auto use = earlier_uses_.find(&removal); use != earlier_uses_.end())
       latest_check_.guards.push_back(use->second);
+    checked_rules_ = run_.rules_freshness;
+    checked_namesakes_ = run_.namesakes_freshness;
     return add_guards_of_run(removal);
   }
 
-  Outcome process(const plan::PlannedRemoval& removal) {
-    if (!run_.must_check(removal)) return {Outcome::kUnapproved};
-    if (!subscription_exists(removal)) return run_.audit_not_removed(removal, {Outcome::kGone});
-    if (const Result<void> read = prepare_checks(removal); !read)
-      return run_.audit_not_removed(removal, run_.to_failed_outcome(read.error()));
-    if (!subscription_exists(removal)) return run_.audit_not_removed(removal, {Outcome::kGone});
+  // Returns nullopt if the run has stopped before the removal began.
+  std::optional<Outcome> process(const plan::PlannedRemoval& removal) {
+    has_removed_partition_ = false;
+    if (!run_.must_check(removal)) return Outcome{Outcome::kUnapproved};
+    if (!topic_.has_subscription(removal)) return run_.audit_not_removed(removal, {Outcome::kGone});
+    const Result<void> read = prepare_checks(removal);
+    if (must_stop()) return std::nullopt;
+    if (!read) return run_.audit_not_removed(removal, run_.to_failed_outcome(read.error()));
+    if (!topic_.has_subscription(removal)) return run_.audit_not_removed(removal, {Outcome::kGone});
     if (std::optional<Outcome> failed = run_checks(removal, removal.cursors))
       return run_.audit_not_removed(removal, std::move(*failed));
     const Decision decision = decide_on(removal);
@@ -257,6 +306,9 @@ class TopicCleanup {
     if (run_.is_dry_run() || !run_.options.write->confirm) return false;
     const auto warning = std::ranges::find(latest_check_.warnings, plan::Risk::kUninspected, &plan::Warning::risk);
     if (warning == latest_check_.warnings.end()) return false;
+    run_.order.announce_question(number_);
+    run_.scheduler.wait_until([this] { return run_.order.may_ask(number_); });
+    if (must_stop()) return false;
     late_confirmation_ = run_.options.write->confirm(removal.topic, *warning);
     run_.cluster.record_question();
     return *late_confirmation_ && run_.wait_for_next_removal();
@@ -266,33 +318,18 @@ class TopicCleanup {
   // already retried the request.
   void read_topic() {
     read_error_.reset();
-    is_read_ = true;
     end_batch();
     if (const Result<void> read = refresh_partitions(); !read) read_error_ = read.error();
   }
 
   // Refreshes the positions and consumers of the partitions.
   Result<void> refresh_partitions() {
-    std::vector<std::string> names;
-    for (const auto& [name, partition] : topic_.partitions()) {
-      const bool must_stay_unloaded = run_.is_dry_run() && !topic_.is_loaded(name);
-      if (!must_stay_unloaded) names.push_back(name);
-    }
-    // Sample first, so that a slow bookie neither ages the positions nor lengthens the batch.
-    for (const std::string& name : names) {
-      if (const Result<void> sampled = topic_.sample(name); !sampled) return sampled.error();
-    }
-    delay_count_at_last_check_ = run_.api.delayed_request_count();
+    delay_count_at_last_check_ = run_.api.delayed_request_count(topic_.name());
     const Moment start = run_.cluster.now();
-    for (const std::string& name : names) {
-      if (const Result<void> read = topic_.refresh(name); !read) return read.error();
-      const std::shared_ptr<const model::TopicView>& view = topic_.partitions().at(name).view;
-      checked_views_[name] = view;
-      for (const model::CursorView& cursor : view->cursors) {
-        if (cursor.consumers > 0) run_.summary.connected.insert(cursor.name);
-      }
-    }
+    if (Result<void> read = topic_.refresh_cursors(topic_.partition_names()); !read) return read;
+    record_checked_views();
     run_.namesakes.observe(topic_);
+    run_.order.end_check(number_);
     batch_freshness_.record_read(start, run_.cluster.now());
     return {};
   }
@@ -306,8 +343,29 @@ class TopicCleanup {
     for (const auto& [removal, outcome] : std::exchange(batch_, {})) {
       const bool is_deleted = run_.approvals.is_approved(*removal) && !run_.is_dry_run();
       if (outcome.passed_checks() && !is_deleted) assumed_removed_.push_back(removal->subscription);
-      run_.report(*removal, outcome);
+      run_.report(number_, *removal, outcome);
     }
+  }
+
+  // No check follows the last batch, so the metadata can confirm it. That also shows the ledgers that are already gone.
+  void finish_last_batch() {
+    const std::vector<std::string> names =
+        has_unconfirmed_deletions_ ? topic_.partition_names() : std::vector<std::string>();
+    std::set<std::string_view> removed;
+    for (const auto& [removal, outcome] : batch_) {
+      if (outcome.kind == Outcome::kRemoved) removed.insert(removal->subscription);
+    }
+    const auto is_removed = [&](const pulsar::InfoCursor& cursor) { return removed.contains(cursor.name); };
+    std::map<std::string, std::optional<pulsar::InternalInfo>> confirmed;
+    run_.scheduler.for_each(names.size(), kPartitionsAtOnce, [&](std::size_t i) {
+      ClusterReader::TopicMetadata stored = run_.cluster.read_topic_metadata(names[i]);
+      if (stored && (!*stored || std::ranges::none_of((*stored)->cursors, is_removed)))
+        confirmed.emplace(names[i], std::move(*stored));
+    });
+    // Otherwise the topic's owner decides, because another broker may have answered from its cache.
+    if (confirmed.size() == names.size()) has_unconfirmed_deletions_ = false;
+    finish_batch();
+    for (const auto& [name, stored] : confirmed) run_.summary.storage.observe(name, stored);
   }
 
   void confirm_deletions() {
@@ -316,7 +374,7 @@ class TopicCleanup {
     // after its last subscription was removed.
     if (read_error_) return;
     for (auto& [removal, outcome] : batch_) {
-      if (outcome.kind != Outcome::kRemoved || !subscription_exists(*removal)) continue;
+      if (outcome.kind != Outcome::kRemoved || !topic_.has_subscription(*removal)) continue;
       outcome = run_.audit_not_removed(*removal, {Outcome::kFailed, kSubscriptionStillExistsError});
       removal_tracker_.cancel_removal(removal->subscription);
     }
@@ -361,8 +419,7 @@ class TopicCleanup {
   // Deletes the subscription from every partition. The rate limit does not apply between partitions, because a consumer
   // that reconnected halfway through would lose part of its backlog.
   Outcome remove_from_partitions(const plan::PlannedRemoval& removal) {
-    const std::chrono::duration<double> interval(1 / run_.options.write->deletions_per_second);
-    run_.next_deletion = run_.api.now() + std::chrono::ceil<SteadyClock::duration>(interval);
+    run_.next_deletion = run_.api.now() + run_.deletion_interval();
     std::size_t removed = 0;
     std::string detail;
     bool is_first_partition = true;
@@ -372,7 +429,7 @@ class TopicCleanup {
       // A removal from many partitions can outlast its inputs. Each remaining partition is then checked again. After a
       // suspension, all of them are checked first.
       std::optional<Outcome> objection;
-      if (!is_first_partition && has_fresh_inputs(batch_freshness_)) {
+      if (!is_first_partition && has_fresh_check()) {
         checked_at_.time = run_.api.now();
       } else if (!is_first_partition) {
         objection = check_again(removal, was_interrupted() ? remaining : remaining.first(1));
@@ -393,6 +450,7 @@ class TopicCleanup {
         return {Outcome::kFailed, outcome.detail + "; already removed from " + counted(removed, "partition")};
       }
       ++removed;
+      has_removed_partition_ = true;
       if (!outcome.detail.empty()) detail = outcome.detail;
     }
     return {removed > 0 ? Outcome::kRemoved : Outcome::kGone, detail};
@@ -443,10 +501,11 @@ class TopicCleanup {
   bool was_interrupted() const { return run_.cluster.now().interruptions != checked_at_.interruptions; }
 
   // False if a consumer may have come and gone since the last check: the process was suspended, or requests were
-  // delayed.
-  bool may_send_delete() const {
+  // delayed. Also false if another topic has since shown a use of the name.
+  bool may_send_delete(const plan::PlannedRemoval& removal) const {
     return !was_interrupted() && run_.api.now() - checked_at_.time < kMaxSendDelay &&
-           delay_count_at_last_check_ == run_.api.delayed_request_count();
+           delay_count_at_last_check_ == run_.api.delayed_request_count(topic_.name()) &&
+           !run_.namesakes.has_found_use(removal);
   }
 
   // Sends one DELETE for `remaining.front()`. While may_send_delete() is false, checks all remaining partitions again.
@@ -454,21 +513,24 @@ class TopicCleanup {
   std::variant<Reply, Outcome> send_checked_delete(const plan::PlannedRemoval& removal, Cursors remaining) {
     const auto& cursor = remaining.front();
     for (int checks = 0;; ++checks) {
-      if (may_send_delete()) {
+      if (!must_stop() && may_send_delete(removal)) {
         const Decision permit = decide_on(removal);
         if (!permit) return skipped_for(permit.error());
         run_.audit("removing", removal, cursor, {});
-        if (run_.summary.stopped) return run_.to_failed_outcome(*run_.summary.stopped);
+        if (must_stop()) return run_.to_failed_outcome(*run_.summary.stopped);
         bool is_withdrawn = false;
-        const auto may_send = [&] { return !(is_withdrawn = !may_send_delete()); };
+        const auto may_send = [&] { return !(is_withdrawn = must_stop() || !may_send_delete(removal)); };
         // Without force=true, the broker refuses if a consumer has connected since the check.
+        ++run_.deletes_in_flight;
         Reply reply =
             run_.options.write->send_delete(*permit, subscription_path(cursor.topic, removal.subscription), may_send);
+        --run_.deletes_in_flight;
         if (!is_withdrawn) return reply;
       }
+      if (must_stop()) return run_.to_failed_outcome(*run_.summary.stopped);
       end_batch();
       if (checks == kMaxRepeatedChecks) return Outcome{Outcome::kFailed, kDelayedChecksError};
-      delay_count_at_last_check_ = run_.api.delayed_request_count();
+      delay_count_at_last_check_ = run_.api.delayed_request_count(topic_.name());
       if (std::optional<Outcome> outcome = check_again(removal, remaining)) return *outcome;
     }
   }
@@ -516,7 +578,9 @@ class TopicCleanup {
   }
 
   ExecutionState& run_;
-  LiveTopic topic_;
+  std::size_t number_;
+  LiveTopic& topic_;
+  const ObservedTopic* observed_;
   const plan::Removals& removals_;
   RemovalTracker removal_tracker_;
   std::vector<std::pair<const plan::PlannedRemoval*, Outcome>> batch_;  // outcomes that are not reported yet
@@ -525,11 +589,14 @@ class TopicCleanup {
   std::vector<std::string_view> assumed_removed_;
   // The state of each partition at the last read_topic(), by partition name.
   std::map<std::string, std::shared_ptr<const model::TopicView>> checked_views_;
-  bool is_read_ = false;           // read_topic() has run
-  Freshness batch_freshness_;      // of the last read_topic()
-  Freshness partition_freshness_;  // of the last read by check_again()
-  Freshness slow_round_;           // of all inputs together, if they are too slow to be fresh at the same time
-  Moment checked_at_;              // when the inputs of `latest_check_` were last found fresh
+  bool has_begun_checks_ = false;
+  bool has_removed_partition_ = false;  // for the subscription that is being processed
+  Freshness batch_freshness_;           // of the last read_topic()
+  Freshness partition_freshness_;       // of the last read by check_again()
+  Freshness slow_round_;                // of all inputs together, if they are too slow to be fresh at the same time
+  Freshness checked_rules_;             // of the rules that `latest_check_` has used
+  Freshness checked_namesakes_;         // likewise
+  Moment checked_at_;                   // when the inputs of `latest_check_` were last found fresh
   std::int64_t delay_count_at_last_check_ = 0;  // the count of delayed requests before the latest safety check
   std::optional<Error> read_error_;
   std::map<const plan::PlannedRemoval*, GuardResult> earlier_uses_;  // see remember_use()
@@ -539,25 +606,70 @@ class TopicCleanup {
 };
 
 // Checks, applies and reports `removals`, which all belong to one topic. The approved ones must come first.
-void process_topic(ExecutionState& run, ClusterReader& cluster, const plan::Removals& removals) {
+void process_topic(ExecutionState& run, std::size_t number, const plan::Removals& removals,
+                   Observations& observations) {
+  if (run.summary.stopped) return;
+  const std::string& name = removals.front()->topic;
   const auto unchecked =
       std::ranges::partition_point(removals, [&](const auto* removal) { return run.must_check(*removal); });
-  if (unchecked != removals.begin()) {
-    if (!run.wait_for_next_removal()) return;
-    auto topic = LiveTopic::read(cluster, removals);
-    const std::string& name = removals.front()->topic;
-    if (topic) {
-      const bool is_readable = TopicCleanup(run, std::move(*topic), removals).run();
-      // The failure may concern only the topic's messages, which say nothing about the use of a name.
-      if (!is_readable && !run.summary.stopped) run.namesakes.read(cluster, name, /*may_load=*/!run.is_dry_run());
-      return;
-    }
-    run.namesakes.record_failure(name, topic.error());
+  const auto report_unread = [&](const Error& error) {
     for (const auto* removal : std::span(removals.begin(), unchecked))
-      run.report(*removal, run.audit_not_removed(*removal, run.to_failed_outcome(topic.error())));
+      run.report(number, *removal, run.audit_not_removed(*removal, run.to_failed_outcome(error)));
+    for (const auto* removal : std::span(unchecked, removals.end()))
+      run.report(number, *removal, {.kind = Outcome::kUnapproved, .frees = removal->frees()});
+  };
+  if (unchecked == removals.begin()) return report_unread({});
+  if (!run.wait_for_next_removal()) return;
+  if (run.is_dry_run()) {
+    // The rules may have excluded the topic when the others were read.
+    observations.read_topic(run.cluster, removals);
+    ObservedTopic& observed = observations.topic(name);
+    if (!observed.topic) return report_unread(observed.error.value());
+    TopicCleanup(run, number, *observed.topic, removals, &observed).run();
+    return;
   }
-  for (const auto* removal : std::span(unchecked, removals.end()))
-    run.report(*removal, {.kind = Outcome::kUnapproved, .frees = removal->frees()});
+  Result<LiveTopic> topic = LiveTopic::read(run.cluster, removals);
+  if (topic && TopicCleanup(run, number, *topic, removals).run()) return;
+  if (!topic && run.may_continue()) report_unread(topic.error());
+  // The failure may concern only the topic's policies or messages, which say nothing about the use of a name.
+  if (run.may_continue()) run.namesakes.read(run.cluster, name, /*may_load=*/true);
+}
+
+// Waits for the topic's turn, and processes it.
+void run_topic(ExecutionState& run, std::size_t number, const plan::Removals& removals, Observations& observations) {
+  run.scheduler.wait_until([&] { return run.order.may_start(number, run.api.request_limit()); });
+  run.order.start(number, removals);
+  try {
+    if (!run.summary.stopped && run.is_excluded(*removals.front())) {
+      for (const auto* removal : removals)
+        run.report(number, *removal, run.audit_not_removed(*removal, {Outcome::kSkipped, kExcludedNamespaceReason}));
+    } else {
+      process_topic(run, number, removals, observations);
+    }
+  } catch (...) {
+    run.summary.stopped = Error{Errc::kIo, "stopped after an internal error"};
+    run.order.finish(number);
+    throw;
+  }
+  run.order.finish(number);
+  run.end_reports(number);
+}
+
+// Reads the namesakes of `removals`. For a dry run, first reads their topics.
+void read_before_checks(ExecutionState& run, const plan::Removals& removals, Observations& observations) {
+  if (removals.empty() || !run.wait_for_next_removal()) return;
+  plan::Removals checked = removals;
+  std::erase_if(checked, [&](const auto* removal) { return !run.must_check(*removal) || run.is_excluded(*removal); });
+  run.pending.insert(checked.begin(), checked.end());
+  if (run.is_dry_run()) {
+    const std::vector<plan::Removals> topics = removals_by_topic(checked, run.approvals);
+    run.scheduler.for_each(topics.size(), kTopicsAtOnce, [&](std::size_t i) {
+      if (!run.may_continue()) return;
+      observations.read_topic(run.cluster, topics[i]);
+      for (std::size_t done = 0; done < topics[i].size(); ++done) run.options.advance_progress();
+    });
+  }
+  if (!run.pending.empty()) run.read_namesakes();
 }
 
 // Reports the removals that the confirmation showed as skipped, and returns the others.
@@ -568,7 +680,7 @@ plan::Removals skip_as_confirmed(ExecutionState& run, const plan::Removals& remo
     if (shown.skip_reason) {
       const Outcome skip{
           .kind = Outcome::kSkipped, .detail = *shown.skip_reason, .is_temporary = shown.is_skip_temporary};
-      run.report(*removal, run.audit_not_removed(*removal, skip));
+      run.report(/*topic=*/0, *removal, run.audit_not_removed(*removal, skip));
     } else {
       others.push_back(removal);
     }
@@ -608,27 +720,25 @@ std::vector<plan::Removals> removals_by_topic(const plan::Removals& removals, co
 }
 
 ExecuteSummary execute(const plan::Plan& plan, const plan::Approvals& approvals, const plan::Removals& removals,
-                       ClusterReader& cluster, const ExecuteOptions& options, Namesakes& namesakes) {
-  ExecutionState run{plan, approvals, options, cluster, namesakes};
+                       ClusterReader& cluster, const ExecuteOptions& options, Observations& observations) {
+  ExecutionState run{plan, approvals, options, cluster, observations.namesakes()};
   if (!run.is_dry_run()) cluster.record_question();  // The confirmation has just ended.
   const plan::Removals to_check = skip_as_confirmed(run, removals);
-  if (!to_check.empty() && run.wait_for_next_removal()) {
-    for (const plan::PlannedRemoval* removal : to_check) {
-      if (run.must_check(*removal) && !run.is_excluded(*removal)) run.pending.insert(removal);
-    }
-    if (!run.pending.empty()) run.read_namesakes();
-  }
-  auto& summary = run.summary;
-  for (const auto& of_topic : removals_by_topic(to_check, approvals)) {
-    if (summary.stopped) break;
-    if (run.is_excluded(*of_topic.front())) {
-      for (const auto* removal : of_topic)
-        run.report(*removal, run.audit_not_removed(*removal, {Outcome::kSkipped, kExcludedNamespaceReason}));
-      continue;
-    }
-    process_topic(run, cluster, of_topic);
-  }
-  return std::move(summary);
+  read_before_checks(run, to_check, observations);
+  const std::vector<plan::Removals> topics = removals_by_topic(to_check, approvals);
+  // A dry run has nothing left to wait for.
+  run.scheduler.for_each(topics.size(), run.is_dry_run() ? 1 : run.order.max_topics(),
+                         [&](std::size_t i) { run_topic(run, i, topics[i], observations); });
+  return std::move(run.summary);
+}
+
+Result<void> read_for_dry_runs(const plan::Plan& plan, const plan::Removals& removals, ClusterReader& cluster,
+                               const ExecuteOptions& options, Observations& observations) {
+  const plan::Approvals none;
+  ExecutionState run{plan, none, options, cluster, observations.namesakes()};
+  read_before_checks(run, removals, observations);
+  if (run.summary.stopped) return *run.summary.stopped;
+  return {};
 }
 
 }  // namespace tidemark::cleanup

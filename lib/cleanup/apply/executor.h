@@ -1,5 +1,5 @@
 #pragma once
-// Applies a cleanup plan, one request at a time. Only tidemark-cleanup uses this code.
+// Applies a cleanup plan, on several topics at once. Only tidemark-cleanup uses this code.
 
 #include <cstddef>
 #include <functional>
@@ -11,7 +11,7 @@
 
 #include "cleanup/apply/audit_log.h"
 #include "cleanup/apply/cluster_reader.h"
-#include "cleanup/apply/namesakes.h"
+#include "cleanup/apply/observations.h"
 #include "cleanup/apply/rules.h"
 #include "cleanup/apply/storage_meter.h"
 #include "cleanup/guard.h"
@@ -54,10 +54,12 @@ struct ExecuteOptions {
   // Returns the current rules. It is called before each removal, and the pointer must stay valid until the next call.
   // An error stops the cleanup.
   std::function<Result<const Rules*>()> rules;
-  std::function<bool(Duration)> sleep;  // returns false if the user has interrupted the run
-  WriteAccess* write = nullptr;         // null for a dry run
-  // Called with the outcome of each subscription.
+  std::function<bool()> is_interrupted;  // true once the user has interrupted the run
+  WriteAccess* write = nullptr;          // null for a dry run
+  // Called with the outcome of each subscription, in the order of removals_by_topic().
   std::function<void(const plan::PlannedRemoval&, const Outcome&)> report = {};
+  // Called for each subscription that must be checked, as soon as its requests are done.
+  std::function<void()> advance_progress = [] {};
   // If false, a dry run predicts a run with --yes, which skips the subscriptions that need a person's decision.
   bool predicts_confirmation = true;
 };
@@ -85,10 +87,15 @@ std::vector<plan::Removals> removals_by_topic(const plan::Removals& removals, co
 // Repeats the safety checks for each of `removals`, deletes the subscription if it is approved, and reports the
 // outcome. First reads their namesakes. Before a DELETE, reads each input again that is no longer fresh; see
 // Freshness. The removals between two reads of a topic are a batch. A scalable topic is read before each
-// removal. Call `cluster.connect()` first. Stops early on an interrupt, if the history or the audit log is
-// unusable, or if the cluster keeps failing or denies a removal.
-// Several dry runs of one plan can share `namesakes`, so that each is read only once.
+// removal. TopicOrder decides which topics overlap. Call `cluster.connect()` first. Stops early on an interrupt, if the
+// history or the audit log is unusable, or if the cluster keeps failing or denies a removal. It then starts no DELETE,
+// except that an interrupt lets a removal reach all of its partitions.
+// A dry run requests only what `observations` lacks.
 ExecuteSummary execute(const plan::Plan& plan, const plan::Approvals& approvals, const plan::Removals& removals,
-                       ClusterReader& cluster, const ExecuteOptions& options, Namesakes& namesakes);
+                       ClusterReader& cluster, const ExecuteOptions& options, Observations& observations);
+
+// Adds what dry runs of `removals` need to `observations`, and decides nothing. Returns why it has stopped early.
+Result<void> read_for_dry_runs(const plan::Plan& plan, const plan::Removals& removals, ClusterReader& cluster,
+                               const ExecuteOptions& options, Observations& observations);
 
 }  // namespace tidemark::cleanup

@@ -3,8 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <ranges>
 #include <set>
-#include <thread>
 #include <utility>
 
 #include "base/manual.h"
@@ -24,7 +25,7 @@ Result<pulsar::InternalStats> read_internal_stats(AdminApi& api, const std::stri
   for (int retries = pulsar::kIncompleteStatsRetries;; --retries) {
     auto stats = api.read(pulsar::internal_stats_path(topic), pulsar::decode_internal_stats);
     if (stats || stats.error().code() != Errc::kTruncated || retries == 0) return stats;
-    std::this_thread::sleep_for(pulsar::kIncompleteStatsRetryDelay);
+    api.sleep_until(api.now() + pulsar::kIncompleteStatsRetryDelay);
   }
 }
 
@@ -87,6 +88,13 @@ Result<void> add_flow_times(AdminApi& api, const std::string& broker, model::Top
 }  // namespace
 
 Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const plan::Removals& removals) {
+  Result<LiveTopic> live = read_metadata(cluster, removals);
+  if (!live) return live;
+  if (const Result<void> read = live->refresh_policies(); !read) return read.error();
+  return live;
+}
+
+Result<LiveTopic> LiveTopic::read_metadata(ClusterReader& cluster, const plan::Removals& removals) {
   LiveTopic live(cluster);
   const auto& topic = live.topic_ = removals.front()->topic;
   std::set<std::string> names;
@@ -112,14 +120,15 @@ Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const plan::Removals& 
       for (int i = 0; i < metadata->partitions; ++i) names.insert(fmt::format("{}-partition-{}", topic, i));
     }
   }
-  for (const auto& name : names) {
-    auto stored = cluster.read_topic_metadata(name);
+  const std::vector<std::string> ordered(names.begin(), names.end());
+  const auto read_partition = [&](std::size_t i) -> Result<void> {
+    ClusterReader::TopicMetadata stored = cluster.read_topic_metadata(ordered[i]);
     if (!stored) return stored.error();
-    if (*stored) live.add_partition(name, std::move(**stored));
-  }
-  if (live.partitions_.empty()) return live;
-  if (const auto done = live.refresh_namespace_policies(); !done) return done.error();
-  if (const auto done = live.refresh_topic_policies(); !done) return done.error();
+    if (*stored) live.add_partition(ordered[i], std::move(**stored));
+    return {};
+  };
+  const Result<void> read = cluster.api().scheduler().try_each(ordered.size(), kPartitionsAtOnce, read_partition);
+  if (!read) return read.error();
   return live;
 }
 
@@ -138,31 +147,45 @@ void LiveTopic::add_partition(const std::string& name, pulsar::InternalInfo stor
 }
 
 bool LiveTopic::has_fresh_policies() const {
-  return topic_policies_.is_fresh(cluster_->now()) &&
-         cluster_->has_fresh_policies(std::string(model::namespace_of(topic_)));
+  const Moment now = cluster_->now();
+  return topic_policies_.is_fresh(now) && namespace_policies_.is_fresh(now);
+}
+
+Result<void> LiveTopic::refresh_policies() {
+  if (partitions_.empty()) return {};
+  if (Result<void> read = refresh_namespace_policies(); !read) return read;
+  return refresh_topic_policies();
 }
 
 Result<void> LiveTopic::refresh_namespace_policies() {
   const std::string ns(model::namespace_of(topic_));
-  Result<std::optional<model::NamespaceView>> read = cluster_->read_namespace_policies(ns);
+  const Result<ClusterReader::Policies> read = cluster_->read_namespace_policies(ns);
   if (!read) return read.error();
-  has_namespace_ = read->has_value();
+  has_namespace_ = read->view != nullptr;
   if (const std::string outer(two_part_namespace_of(topic_)); outer != ns) {
     // A topic with a slash in its name has its keeps in the namespace of two parts. A V1 topic has no such namespace.
-    Result<std::optional<model::NamespaceView>> keeps = cluster_->read_namespace_policies(outer);
+    const Result<ClusterReader::Policies> keeps = cluster_->read_namespace_policies(outer);
     if (!keeps) return keeps.error();
-    policies_.namespaces[outer] = std::move(*keeps).value_or(model::NamespaceView{});
+    namespaces_[outer] = keeps->view;
   } else if (!has_namespace_) {
     return Error{Errc::kHttpStatus, "the broker has the topic, but not its namespace " + ns};
   }
-  model::NamespaceView& inherited = policies_.namespaces[ns] = std::move(*read).value_or(model::NamespaceView{});
-  if (!has_namespace_) inherited.policies_known = true;  // so that the broker's defaults apply
+  namespaces_[ns] = read->view;
+  namespace_policies_ = read->freshness;
   return {};
 }
 
 Result<void> LiveTopic::refresh_topic_policies() {
-  const Moment start = cluster_->now();
+  Moment start = cluster_->now();
   if (topic_policies_.is_fresh(start)) return {};
+  if (const std::optional<Moment> proven =
+          cluster_->prove_no_topic_policies(std::string(model::namespace_of(topic_)))) {
+    policies_.defaults = cluster_->settings().defaults;
+    policies_.topic_policies.clear();
+    topic_policies_.record_read(*proven, *proven);
+    return {};
+  }
+  start = cluster_->now();
   if (Result<void> read = read_topic_policies(); !read) return read;
   topic_policies_.record_read(start, cluster_->now());
   return {};
@@ -178,14 +201,14 @@ Result<void> LiveTopic::read_topic_policies() {
   if (view.scalable && view.migrated_from.empty()) return {};
   const auto& name = view.scalable ? view.migrated_from : topic_;
   auto& own = policies_.topic_policies[name] = {};
-  // The retention decides whether a connected reader would lose messages.
-  Result<void> retention =
-      api.wait_for(read_topic_policy(api.async_get(), name, pulsar::Endpoint::kTopicRetention, &own));
-  if (!retention) return retention;
-  // The backlog quota decides whether an eviction can have moved a cursor.
-  Result<void> quota = api.wait_for(read_topic_policy(api.async_get(), name, pulsar::Endpoint::kTopicQuotas, &own));
-  if (!quota) return quota;
-  return api.wait_for(read_protecting_policies(api.async_get(), name, &marks_, &own));
+  // The retention decides whether a connected reader would lose messages, and the backlog quota whether an eviction can
+  // have moved a cursor.
+  constexpr std::array kEndpoints{pulsar::Endpoint::kTopicRetention, pulsar::Endpoint::kTopicQuotas};
+  constexpr std::size_t kReads = kEndpoints.size() + 1;
+  return api.scheduler().try_each(kReads, kReads, [&](std::size_t i) {
+    if (i < kEndpoints.size()) return api.wait_for(read_topic_policy(api.async_get(), name, kEndpoints.at(i), &own));
+    return api.wait_for(read_protecting_policies(api.async_get(), name, &marks_, &own));
+  });
 }
 
 Result<void> LiveTopic::refresh_segments() {
@@ -223,37 +246,53 @@ Result<void> LiveTopic::refresh_segments() {
   partition.view = std::make_shared<const model::TopicView>(std::move(view));
   marks_.add(*partition.view);
   partition.segments = std::move(*layout);
+  partition.has_statistics = true;
   partition.sample = plan::MessageSample{.obstacle = "the admin API does not return the messages of a scalable topic"};
   return {};
 }
 
-Result<void> LiveTopic::sample(const std::string& name) {
+Result<void> LiveTopic::sample(const std::vector<std::string>& names) {
+  std::vector<std::string> unsampled = names;
+  std::erase_if(unsampled, [&](const std::string& name) { return partitions_.at(name).sample.has_value(); });
+  return cluster_->api().scheduler().try_each(unsampled.size(), kPartitionsAtOnce,
+                                              [&](std::size_t i) { return sample_partition(unsampled[i]); });
+}
+
+Result<void> LiveTopic::sample_partition(const std::string& name) {
   Partition& partition = partitions_.at(name);
-  if (partition.sample) return {};
   AdminApi& api = cluster_->api();
-  const Result<pulsar::InternalStats> internal = read_internal_stats(api, name);
-  if (!internal) return internal.error();
-  const std::shared_ptr<const model::TopicView> positions =
-      merge_partition_responses(name, shadow_source_, policies_.defaults.cursor_names, partition.stored, *internal);
-  model::Position from = internal->last_confirmed.value_or(model::Position{});
+  std::shared_ptr<const model::TopicView> positions = partition.view;
+  if (!partition.has_statistics) {
+    const Result<pulsar::InternalStats> internal = read_internal_stats(api, name);
+    if (!internal) return internal.error();
+    positions =
+        merge_partition_responses(name, shadow_source_, policies_.defaults.cursor_names, partition.stored, *internal);
+  }
+  model::Position from = positions->last_confirmed.value_or(model::Position{});
   for (const model::CursorView& cursor : positions->cursors) {
     if (subscriptions_.contains(cursor.name)) from = std::min(from, cursor.mark_delete.value_or(from));
   }
-  const Result<plan::MessageSample> found =
-      api.wait_for(sample_messages(api.async_get(), positions.get(), from, policies_.version, &marks_));
+  const Result<plan::MessageSample> found = api.wait_for(sample_messages(
+      api.async_get(), positions.get(), from, policies_.version, &marks_, &cluster_->inspected_entries()));
   if (!found)
     return found.error().at("cannot check for dead letters and delayed messages (see " +
                             manual_page("docs/cleanup-checks.md") + " if this persists)");
   partition.sample = *found;
+  if (partition.has_statistics) plan::add_counted_delayed_messages(*partition.view, *partition.sample);
   return {};
 }
 
 Result<void> LiveTopic::refresh(const std::string& name) {
-  if (Result<void> sampled = sample(name); !sampled) return sampled;
-  return refresh_cursors(name);
+  if (Result<void> sampled = sample({name}); !sampled) return sampled;
+  return refresh_partition(name);
 }
 
-Result<void> LiveTopic::refresh_cursors(const std::string& name) {
+Result<void> LiveTopic::refresh_cursors(const std::vector<std::string>& names) {
+  return cluster_->api().scheduler().try_each(names.size(), kPartitionsAtOnce,
+                                              [&](std::size_t i) { return refresh_partition(names[i]); });
+}
+
+Result<void> LiveTopic::refresh_partition(const std::string& name) {
   if (model::is_scalable(name)) return refresh_segments();
   const Result<pulsar::InternalStats> internal = read_internal_stats(cluster_->api(), name);
   if (!internal) return internal.error();
@@ -263,6 +302,7 @@ Result<void> LiveTopic::refresh_cursors(const std::string& name) {
   Partition& partition = partitions_.at(name);
   partition.view = merge_partition_responses(name, shadow_source_, policies_.defaults.cursor_names, partition.stored,
                                              *internal, *stats);
+  partition.has_statistics = true;
   marks_.add(*partition.view);
   if (partition.sample) plan::add_counted_delayed_messages(*partition.view, *partition.sample);
   return {};
@@ -271,12 +311,27 @@ Result<void> LiveTopic::refresh_cursors(const std::string& name) {
 Result<void> LiveTopic::check_functions(const std::string& subscription) {
   SubscriptionOnTopic checked{subscription, topic_, {}};
   for (const auto& [name, partition] : partitions_) checked.partitions.push_back(name);
-  return cluster_->api().wait_for(cluster_->functions().protect_if_used_by_function(std::move(checked), &marks_));
+  return cluster_->protect_if_used_by_function(std::move(checked), marks_);
 }
 
-bool LiveTopic::is_loaded(const std::string& partition) const {
-  return loaded_in_plan_.contains(partition) &&
-         pulsar::infer_load_state(partitions_.at(partition).stored) == pulsar::LoadHint::kLoaded;
+std::vector<std::string> LiveTopic::partition_names() const {
+  const auto names = std::views::keys(partitions_);
+  return {names.begin(), names.end()};
+}
+
+std::vector<std::string> LiveTopic::loaded_partitions() const {
+  std::vector<std::string> names;
+  for (const auto& [name, partition] : partitions_) {
+    if (loaded_in_plan_.contains(name) && pulsar::infer_load_state(partition.stored) == pulsar::LoadHint::kLoaded)
+      names.push_back(name);
+  }
+  return names;
+}
+
+bool LiveTopic::has_subscription(const plan::PlannedRemoval& removal) const {
+  return std::ranges::any_of(removal.cursors, [&](const plan::PlannedCursor& cursor) {
+    return find(cursor.topic, removal.subscription) != nullptr;
+  });
 }
 
 const model::CursorView* LiveTopic::find(const std::string& partition, std::string_view subscription) const {
@@ -286,6 +341,9 @@ const model::CursorView* LiveTopic::find(const std::string& partition, std::stri
 
 model::Snapshot LiveTopic::snapshot() const {
   auto result = policies_;
+  for (const auto& [name, view] : namespaces_) result.namespaces[name] = view ? *view : model::NamespaceView{};
+  // Without a namespace, the broker's defaults apply.
+  if (!has_namespace_) result.namespaces[std::string(model::namespace_of(topic_))].policies_known = true;
   result.at_ms = SystemClock{}.now();
   result.protection_marks = marks_;
   return result;

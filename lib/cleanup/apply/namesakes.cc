@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "model/names.h"
 
 namespace tidemark::cleanup {
@@ -12,13 +14,13 @@ std::pair<std::string_view, std::string_view> namespace_and_name(const plan::Pla
 }
 
 Result<LiveTopic> read_positions_and_consumers(ClusterReader& cluster, const plan::Removals& members, bool may_load) {
-  Result<LiveTopic> topic = LiveTopic::read(cluster, members);
+  Result<LiveTopic> topic = LiveTopic::read_metadata(cluster, members);
   if (!topic || model::is_scalable(topic->name())) return topic;
-  for (const auto& [name, partition] : topic->partitions()) {
-    if (!may_load && !topic->is_loaded(name)) continue;
-    if (may_load) cluster.remember_closed_cursors(name, partition.stored);
-    if (const Result<void> read = topic->refresh_cursors(name); !read) return read.error();
+  if (may_load) {
+    for (const auto& [name, partition] : topic->partitions()) cluster.remember_closed_cursors(name, partition.stored);
   }
+  const Result<void> read = topic->refresh_cursors(may_load ? topic->partition_names() : topic->loaded_partitions());
+  if (!read) return read.error();
   return topic;
 }
 
@@ -54,10 +56,28 @@ std::set<std::string_view> Namesakes::take_unread_topics(const plan::Removals& r
   return topics;
 }
 
+void Namesakes::count_as_read(std::string_view topic, const std::set<const plan::PlannedRemoval*>& read) {
+  const auto members = members_by_topic_.find(topic);
+  const auto is_read = [&](const plan::PlannedRemoval* member) { return read.contains(member); };
+  if (members != members_by_topic_.end() && std::ranges::all_of(members->second, is_read))
+    taken_topics_.insert(members->first);
+}
+
+bool Namesakes::needs_policies(const LiveTopic& topic, const plan::Removals& members) const {
+  const model::Snapshot snapshot = topic.snapshot();
+  return std::ranges::any_of(members, [&](const plan::PlannedRemoval* member) {
+    return !std::ranges::all_of(check_unused_on_broker(*plan_, *member, member->cursors, topic, snapshot),
+                                &GuardResult::is_safe);
+  });
+}
+
 void Namesakes::read(ClusterReader& cluster, std::string_view topic, bool may_load) {
   const auto members = members_by_topic_.find(topic);
   if (members == members_by_topic_.end()) return;
-  const Result<LiveTopic> live = read_positions_and_consumers(cluster, members->second, may_load);
+  Result<LiveTopic> live = read_positions_and_consumers(cluster, members->second, may_load);
+  if (live && needs_policies(*live, members->second)) {
+    if (const Result<void> read = live->refresh_policies(); !read) live = read.error();
+  }
   if (live) {
     observe(*live);
   } else {
@@ -73,7 +93,7 @@ void Namesakes::expire() {
 
 void Namesakes::observe(const LiveTopic& topic) {
   for (const auto& [name, partition] : topic.partitions()) {
-    if (partition.sample && !partition.view->scalable) unplanned_.observe(*partition.view);
+    if (partition.has_statistics && !partition.view->scalable) unplanned_.observe(*partition.view);
   }
   const auto members = members_by_topic_.find(topic.name());
   if (members == members_by_topic_.end()) return;
@@ -122,6 +142,11 @@ void Namesakes::record(const plan::PlannedRemoval& member, GuardResult unused) {
   } else {
     name->doubts.insert_or_assign(member.topic, Result<GuardResult>(std::move(unused)));
   }
+}
+
+bool Namesakes::has_found_use(const plan::PlannedRemoval& removal) {
+  const Name* name = find(removal);
+  return name != nullptr && name->use.has_value();
 }
 
 Result<GuardResult> Namesakes::check(const plan::PlannedRemoval& removal, const RecordedActivity& history) {

@@ -31,6 +31,8 @@ class Namesakes {
 
   // Returns the topics that must be read before `removals` are checked. Returns each topic only once until expire().
   std::set<std::string_view> take_unread_topics(const plan::Removals& removals);
+  // Makes take_unread_topics() omit `topic`, if `read` has all of its namesakes. The caller has passed it to observe().
+  void count_as_read(std::string_view topic, const std::set<const plan::PlannedRemoval*>& read);
   // Reads the positions and consumers of the namesakes on `topic`, if it has any. Unless `may_load` is true, reads only
   // the metadata of an unloaded partition.
   void read(ClusterReader& cluster, std::string_view topic, bool may_load);
@@ -52,6 +54,8 @@ class Namesakes {
   // Records that the subscription was removed, so that it no longer matters whether its topic can be read.
   void record_removal(const plan::PlannedRemoval& member) { removed_.insert(&member); }
 
+  // True if a use of a namesake that the plan lists has been found.
+  bool has_found_use(const plan::PlannedRemoval& removal);
   // Returns the guard that is safe if no namesake of `removal` may have been used since the plan. Fails if one could
   // not be read. `history` is the daemon's, and may be empty. Sends no requests.
   Result<GuardResult> check(const plan::PlannedRemoval& removal, const RecordedActivity& history);
@@ -67,6 +71,8 @@ class Namesakes {
   };
 
   Result<GuardResult> check_planned(const plan::PlannedRemoval& removal, const RecordedActivity& history);
+  // The policies can only excuse a change, such as a quota eviction. So they matter only if a cursor looks used.
+  bool needs_policies(const LiveTopic& topic, const plan::Removals& members) const;
   Name* find(const plan::PlannedRemoval& member);
   void record(const plan::PlannedRemoval& member, GuardResult unused);
 

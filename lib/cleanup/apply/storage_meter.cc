@@ -37,30 +37,47 @@ void StorageMeter::add(const model::Snapshot& before, const model::TopicView& to
   for (const auto& ledger : released_ledgers(before, topic, subscriptions)) known.released[ledger.id] = ledger;
 }
 
-bool StorageMeter::measure(ClusterReader& cluster) {
-  bool complete = true;
-  for (auto& [name, topic] : topics_) {
-    if (topic.size_before) {
-      const auto stats = cluster.api().read(pulsar::stats_path(name), pulsar::decode_topic_stats);
-      topic.freed = stats ? model::FreedStorage{std::max<std::int64_t>(0, *topic.size_before - stats->storage_bytes)}
-                          : model::kUnknownSize;
-      if (topic.freed.bytes >= topic.predicted.bytes) topic.size_before.reset();
-      complete = complete && !topic.size_before;
-    }
-    if (topic.released.empty()) continue;
-    const auto stored = cluster.read_topic_metadata(name);
-    topic.freed = stored ? model::FreedStorage{} : model::kUnknownSize;
-    if (stored) {
-      const auto remaining = *stored ? model::Ledgers((*stored)->ledgers) : model::Ledgers();
-      for (const auto& [id, ledger] : topic.released) {
-        const auto bytes = ledger.bytes.value_or(0);
-        if (remaining.find(id) == nullptr) topic.freed += {bytes, ledger.offloaded ? bytes : 0, true};
-      }
-    }
-    if (topic.freed.bytes >= topic.predicted.bytes) topic.released.clear();
-    complete = complete && topic.released.empty();
+void StorageMeter::observe(const std::string& topic, const std::optional<pulsar::InternalInfo>& stored) {
+  const auto found = topics_.find(topic);
+  if (found == topics_.end() || found->second.released.empty()) return;
+  Topic& known = found->second;
+  const auto remaining = stored ? model::Ledgers(stored->ledgers) : model::Ledgers();
+  known.freed = {};
+  for (const auto& [id, ledger] : known.released) {
+    const auto bytes = ledger.bytes.value_or(0);
+    if (remaining.find(id) == nullptr) known.freed += {bytes, ledger.offloaded ? bytes : 0, true};
   }
-  return complete;
+  if (known.freed.bytes >= known.predicted.bytes) known.released.clear();
+}
+
+void StorageMeter::measure_topic(ClusterReader& cluster, const std::string& name) {
+  Topic& topic = topics_.at(name);
+  if (topic.size_before) {
+    const auto stats = cluster.api().read(pulsar::stats_path(name), pulsar::decode_topic_stats);
+    topic.freed = stats ? model::FreedStorage{std::max<std::int64_t>(0, *topic.size_before - stats->storage_bytes)}
+                        : model::kUnknownSize;
+    if (topic.freed.bytes >= topic.predicted.bytes) topic.size_before.reset();
+  }
+  if (topic.released.empty()) return;
+  if (const ClusterReader::TopicMetadata stored = cluster.read_topic_metadata(name)) {
+    observe(name, *stored);
+  } else {
+    topic.freed = model::kUnknownSize;
+    if (topic.freed.bytes >= topic.predicted.bytes) topic.released.clear();
+  }
+}
+
+bool StorageMeter::measure(ClusterReader& cluster) {
+  const auto is_complete = [&](const std::string& name) {
+    return !topics_.at(name).size_before && topics_.at(name).released.empty();
+  };
+  std::vector<std::string> names;
+  for (const auto& [name, topic] : topics_) {
+    if (!is_complete(name)) names.push_back(name);
+  }
+  cluster.api().scheduler().for_each(names.size(), kTopicsAtOnce,
+                                     [&](std::size_t i) { measure_topic(cluster, names[i]); });
+  return std::ranges::all_of(names, is_complete);
 }
 
 model::FreedStorage StorageMeter::predicted() const {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -18,6 +19,9 @@ class StorageMeter {
   void add(const model::Snapshot& before, const model::TopicView& topic,
            const std::set<std::string_view>& subscriptions, const model::FreedStorage& frees);
 
+  // Measures one topic with metadata that was read after its last removal. nullopt means that the topic is gone.
+  void observe(const std::string& topic, const std::optional<pulsar::InternalInfo>& stored);
+
   // Measures how much the brokers have deleted so far. Returns true once every topic that can be measured has freed at
   // least its predicted bytes.
   bool measure(ClusterReader& cluster);
@@ -34,6 +38,9 @@ class StorageMeter {
     model::FreedStorage predicted;
     model::FreedStorage freed;
   };
+
+  void measure_topic(ClusterReader& cluster, const std::string& name);
+
   std::map<std::string, Topic> topics_;
 };
 

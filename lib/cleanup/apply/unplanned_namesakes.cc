@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <ranges>
 #include <set>
 #include <string>
@@ -56,25 +57,42 @@ void UnplannedNamesakes::expire() {
 
 void UnplannedNamesakes::read(ClusterReader& cluster, const plan::Removals& removals, bool may_load,
                               const std::function<bool()>& may_continue) {
+  constexpr std::size_t kNamespacesAtOnce = 4;
+  std::map<std::string_view, std::set<std::string_view>> names;  // by namespace
   for (const plan::PlannedRemoval* removal : removals) {
-    if (removal->may_be_in_use) continue;
-    const std::string_view ns_name = two_part_namespace_of(removal->topic);
-    Namespace& ns = namespaces_.at(ns_name);
-    if (!ns.is_searched) search(cluster, ns_name, may_continue);
-    while (may_load && !ns.error && !ns.without_metadata.empty() && may_continue()) {
-      const std::string partition = std::move(ns.without_metadata.extract(ns.without_metadata.begin()).value());
-      if (const Result<void> read = read_consumers(cluster, partition, {}); !read)
-        ns.error = unreadable(partition, read.error());
-    }
-    for (const std::string& partition : std::views::keys(ns.names.at(removal->subscription).unplanned)) {
-      if (ns.unread.contains(partition) && may_continue()) read_namesakes_on(cluster, ns, partition);
+    if (!removal->may_be_in_use) names[two_part_namespace_of(removal->topic)].insert(removal->subscription);
+  }
+  const auto keys = std::views::keys(names);
+  const std::vector<std::string_view> namespaces(keys.begin(), keys.end());
+  cluster.api().scheduler().for_each(namespaces.size(), kNamespacesAtOnce, [&](std::size_t i) {
+    read_namespace(cluster, namespaces[i], names.at(namespaces[i]), may_load, may_continue);
+  });
+}
+
+void UnplannedNamesakes::read_namespace(ClusterReader& cluster, std::string_view ns_name,
+                                        const std::set<std::string_view>& names, bool may_load,
+                                        const std::function<bool()>& may_continue) {
+  Namespace& ns = namespaces_.at(ns_name);
+  if (!ns.is_searched) search(cluster, ns_name, may_continue);
+  while (may_load && !ns.error && !ns.without_metadata.empty() && may_continue()) {
+    const std::string partition = std::move(ns.without_metadata.extract(ns.without_metadata.begin()).value());
+    if (const Result<void> read = read_consumers(cluster, partition, {}); !read)
+      ns.error = unreadable(partition, read.error());
+  }
+  std::set<std::string> unread;
+  for (const std::string_view name : names) {
+    for (const std::string& partition : std::views::keys(ns.names.at(name).unplanned)) {
+      if (ns.unread.contains(partition)) unread.insert(partition);
     }
   }
+  const std::vector<std::string> partitions(unread.begin(), unread.end());
+  cluster.api().scheduler().for_each(partitions.size(), kTopicsAtOnce, [&](std::size_t i) {
+    if (may_continue()) read_namesakes_on(cluster, ns, partitions[i]);
+  });
 }
 
 void UnplannedNamesakes::search(ClusterReader& cluster, std::string_view ns,
                                 const std::function<bool()>& may_continue) {
-  constexpr std::size_t kRequestsInFlight = 8;
   Namespace& known = namespaces_.at(ns);
   if (!may_continue()) return;
   const Result<std::set<std::string>> listed = cluster.read_topic_list(std::string(ns));
@@ -90,14 +108,13 @@ void UnplannedNamesakes::search(ClusterReader& cluster, std::string_view ns,
         value_or_default(known.name_count_by_topic, model::without_partition(partition)) == known.names.size();
     if (name && !model::is_system_topic(*name) && !has_all_names_planned) partitions.push_back(partition);
   }
-  for (std::size_t first = 0; first < partitions.size(); first += kRequestsInFlight) {
+  std::size_t read = 0;
+  cluster.api().scheduler().for_each(partitions.size(), kTopicsAtOnce, [&](std::size_t i) {
     if (!may_continue()) return;
-    const auto next = partitions | std::views::drop(first) | std::views::take(kRequestsInFlight);
-    const std::vector<std::string> names(next.begin(), next.end());
-    std::vector<ClusterReader::TopicMetadata> metadata = cluster.read_metadata_of_topics(names);
-    for (std::size_t i = 0; i < names.size(); ++i) record_metadata(cluster, names[i], std::move(metadata[i]));
-  }
-  known.is_searched = true;
+    record_metadata(cluster, partitions[i], cluster.read_topic_metadata(partitions[i]));
+    ++read;
+  });
+  known.is_searched = read == partitions.size();
 }
 
 void UnplannedNamesakes::record_metadata(ClusterReader& cluster, const std::string& partition,
@@ -122,7 +139,7 @@ void UnplannedNamesakes::record_metadata(ClusterReader& cluster, const std::stri
 Result<void> UnplannedNamesakes::read_consumers(ClusterReader& cluster, const std::string& partition,
                                                 pulsar::InternalInfo stored) {
   LiveTopic topic = LiveTopic::of_partition(cluster, partition, std::move(stored));
-  Result<void> read = topic.refresh_cursors(partition);
+  Result<void> read = topic.refresh_cursors({partition});
   if (read) observe(*topic.partitions().at(partition).view);
   return read;
 }

@@ -57,6 +57,8 @@ class UnplannedNamesakes {
     std::map<std::string, pulsar::InternalInfo> unread;  // the loaded partitions whose consumers were not read yet
   };
 
+  void read_namespace(ClusterReader& cluster, std::string_view ns_name, const std::set<std::string_view>& names,
+                      bool may_load, const std::function<bool()>& may_continue);
   void search(ClusterReader& cluster, std::string_view ns, const std::function<bool()>& may_continue);
   void record_metadata(ClusterReader& cluster, const std::string& partition, ClusterReader::TopicMetadata metadata);
   Result<void> read_consumers(ClusterReader& cluster, const std::string& partition, pulsar::InternalInfo stored);

@@ -410,7 +410,11 @@ asio::awaitable<void> AdminClient::on_success(const Call* call, const Attempt* a
 
   auto& endpoint = queue.endpoints[request.endpoint];
   const auto latency = endpoint.canaries.add(request, attempt->took, now());
-  if (latency == Canaries::Latency::kUnknown || !reacts_to_latency) co_return;
+  // The test for overload holds back the response, which would age the last check of a cleanup.
+  const bool is_last_check = call->queue.kind == QueueKind::kOther &&
+                             (request.endpoint == Endpoint::kStats || request.endpoint == Endpoint::kInternalStats ||
+                              request.endpoint == Endpoint::kPolicies);
+  if (latency == Canaries::Latency::kUnknown || !reacts_to_latency || is_last_check) co_return;
   if (latency == Canaries::Latency::kHigh) {
     // Slow responses may only mean that the topics are large. To test for overload, repeat the fastest earlier request
     // and see whether it is now slow too.

@@ -127,10 +127,10 @@ struct Scene final : BookieApi {
 
   std::string url() const override { return "http://broker:8080"; }
   std::vector<std::string> configured_bookies() const override { return {"first", "other"}; }
-  std::int64_t delayed_request_count() const override { return 0; }
+  std::int64_t delayed_request_count(std::string_view /*topic*/) const override { return 0; }
   std::int64_t suspension_count() override { return 0; }
   Get async_get() override { return brokers.async_get(); }
-  void wait_for_completion(boost::asio::awaitable<void> work) override { brokers.wait_for_completion(std::move(work)); }
+  Scheduler& scheduler() override { return brokers.scheduler(); }
   Result<std::string> broker_metric(const std::string& broker, std::string_view name) override {
     return brokers.broker_metric(broker, name);
   }

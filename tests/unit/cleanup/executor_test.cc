@@ -4,6 +4,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <random>
 
 #include "support/catch.h"
 #include "unit/builders/subscription_builder.h"
@@ -26,14 +27,13 @@ struct Run {
     plan.created_ms = cluster.ago(kDay);
     plan.cluster = "fake";
     write.bookies = {GuardResult::safe()};
+    write.deletions_per_second = 10;
     plan.groups.emplace_back();
     options.rules = [this]() -> Result<const Rules*> { return &rules; };
-    options.sleep = [this](Duration length) {
-      cluster.steady_now += std::max(length, Duration{0});
-      return true;
-    };
+    options.is_interrupted = [] { return false; };
     options.report = [this](const plan::PlannedRemoval& removal, const Outcome& outcome) {
       outcomes.insert_or_assign(removal.subscription, outcome);
+      reported.push_back(fmt::format("{} {} {}", removal.topic, removal.subscription, outcome.event()));
     };
   }
 
@@ -77,8 +77,8 @@ struct Run {
 
   ExecuteSummary dry_run() {
     REQUIRE(reader.connect(plan, rules.namespaces).has_value());
-    Namesakes namesakes(plan);
-    return execute(plan, approvals(), plan.removals(), reader, options, namesakes);
+    Observations observations(plan);
+    return execute(plan, approvals(), plan.removals(), reader, options, observations);
   }
 
   ExecuteSummary apply() {
@@ -88,7 +88,6 @@ struct Run {
       return may_send() ? send_delete(path) : Reply{};
     };
     write.audit = &audit;
-    write.deletions_per_second = 10;
     options.write = &write;
     ExecuteSummary summary = dry_run();
     options.write = nullptr;
@@ -122,6 +121,7 @@ struct Run {
   };
   std::function<void()> before_delete = [] {};  // called while the request waits for its connection
   std::map<std::string, Outcome> outcomes;      // by subscription
+  Names reported;
 };
 
 // A job that has the subscription "close" on three topics, which the cleanup processes in this order.
@@ -152,7 +152,178 @@ Names numbered(int count) {
   return names;
 }
 
+// Many topics, on a cluster whose requests take a random time.
+struct Crowd : Run {
+  explicit Crowd(unsigned seed) : random(seed) {
+    write.deletions_per_second = 100;
+    cluster.choose_delay = [this] { return random() % 20 == 0 ? 200 : 1 + static_cast<int>(random() % 10); };
+    before_delete = [this] { cluster.wait_steps(cluster.choose_delay()); };
+    send_delete = [this](const std::string& path) {
+      max_deletes = std::max(max_deletes, ++deletes);
+      const auto fault = std::ranges::find_if(
+          delete_faults, [&](const auto& one) { return path.find(one.first) != std::string::npos; });
+      Reply reply = fault != delete_faults.end() ? fault->second : cluster.send_delete(path);
+      after_delete();
+      cluster.wait_steps(cluster.choose_delay());
+      --deletes;
+      return reply;
+    };
+  }
+
+  static std::string topic(std::size_t number) { return Job::in_shop(fmt::format("t{:02}", number)); }
+  void add_topics(std::size_t count) {
+    for (std::size_t i = 0; i < count; ++i) add_leaks({"close"}, /*partitions=*/0, topic(i));
+  }
+  ExecuteSummary apply_with_delays() {
+    ExecuteSummary summary;
+    cluster.with_delays([&] { summary = apply(); });
+    return summary;
+  }
+
+  std::mt19937 random;
+  std::map<std::string, Reply> delete_faults;  // by a part of the path
+  std::function<void()> after_delete = [] {};  // called when the cluster has handled a DELETE
+  std::size_t deletes = 0;                     // in flight
+  std::size_t max_deletes = 0;
+};
+
+// Gives each topic its own name and a shared one, and one in three a use or a failure.
+void add_random_topics(Crowd& run, unsigned seed) {
+  std::mt19937 random(seed);
+  for (std::size_t i = 0; i < 24; ++i) {
+    const std::string own = fmt::format("own-{}", i);
+    const std::string shared = fmt::format("shared-{}", random() % 6);
+    const std::string local = fmt::format("/t{:02}/", i);
+    run.add_leaks({shared, own}, /*partitions=*/0, Crowd::topic(i));
+    FakeTopic& topic = run.cluster.topics.at(Crowd::topic(i));
+    const auto fault = random() % 24;
+    if (fault == 0) topic[shared].consumers = 1;
+    if (fault == 1) topic[own].flow_ms = run.cluster.ago(kHour);
+    if (fault == 2) run.cluster.fail(local + "stats", 500);
+    if (fault == 3) run.cluster.fail(local + "retention", 500);
+    if (fault == 4) run.cluster.fail(local + "ledger/19/entry/99", 500);
+    if (fault == 5) run.delete_faults[local] = failed_reply(500);
+    if (fault == 6) run.delete_faults[local] = Reply{.status = 204};
+    if (fault == 7) topic[own].properties = R"({"tidemark.keep":"audit"})";
+  }
+}
+
 }  // namespace
+
+TEST_CASE("topics that overlap have the same outcomes as one at a time, whatever is slow or fails") {
+  const unsigned seed = GENERATE(range(1U, 21U));
+  CAPTURE(seed);
+  const auto clean_up = [&](std::size_t max_requests) {
+    Crowd run(seed);
+    add_random_topics(run, seed);
+    run.cluster.max_requests = max_requests;
+    CHECK_FALSE(run.apply_with_delays().stopped);
+    CHECK((run.max_deletes > 1) == (max_requests > 1));
+    std::ranges::sort(run.cluster.removed);
+    return std::pair(run.cluster.removed, run.reported);
+  };
+  const auto [removed, reported] = clean_up(kTopicsAtOnce);
+  const auto [expected_removed, expected_reported] = clean_up(1);
+  CHECK(removed == expected_removed);
+  CHECK(reported == expected_reported);
+}
+
+TEST_CASE("a use that only a topic's last check shows keeps the name on all later topics") {
+  const unsigned seed = GENERATE(range(1U, 11U));
+  CAPTURE(seed);
+  Crowd run(seed);
+  run.add_topics(30);
+  const bool is_failure = seed % 2 == 0;
+  run.after_delete = [&] {
+    if (is_failure) run.cluster.fail("/t15/stats", 500);
+    if (!is_failure) run.cluster.topics.at(Crowd::topic(15))["close"].consumers = 1;
+  };
+  run.apply_with_delays();
+  REQUIRE_FALSE(run.cluster.removed.empty());
+  CHECK(std::ranges::max(run.cluster.removed) < "t15");
+}
+
+TEST_CASE("after an interrupt, no DELETE starts, and those under way are finished and logged") {
+  const unsigned seed = GENERATE(range(1U, 6U));
+  CAPTURE(seed);
+  Crowd run(seed);
+  run.add_topics(30);
+  run.options.is_interrupted = [&] { return run.cluster.removed.size() >= 12; };
+  run.after_delete = [&] {
+    CHECK(std::cmp_greater_equal(std::ranges::count(run.audit_events(), "removing"), run.cluster.removed.size()));
+  };
+  const ExecuteSummary summary = run.apply_with_delays();
+  CHECK(summary.stopped);
+  CHECK(run.cluster.removed.size() == 12);
+  CHECK(summary.removed == 12);
+  CHECK(std::ranges::count(run.audit_events(), "removed") == 12);
+}
+
+TEST_CASE("an interrupt lets a removal reach all of its partitions") {
+  Run run;
+  run.add_leaks({"a", "b"}, /*partitions=*/3);
+  run.options.is_interrupted = [&] { return !run.cluster.removed.empty(); };
+  CHECK(run.apply().removed == 1);
+  CHECK(run.cluster.removed.size() == 3);
+}
+
+TEST_CASE("the rate limit holds across topics") {
+  Crowd run(/*seed=*/1);
+  run.add_topics(30);
+  std::vector<std::chrono::steady_clock::time_point> times;
+  run.before_delete = [&] { times.push_back(run.cluster.steady_now); };
+  CHECK(run.apply_with_delays().removed == 30);
+  for (std::size_t i = 1; i < times.size(); ++i) CHECK(times[i] - times[i - 1] >= 10ms);
+}
+
+TEST_CASE("a late question is asked while no DELETE is under way, in the order of the plan") {
+  Crowd run(/*seed=*/1);
+  run.add_topics(20);
+  for (const char* topic : {"t09", "t10", "t17"}) {
+    run.cluster.replies[fmt::format("/{}/ledger/19/entry/99", topic)] = {
+        .status = 200, .message_headers = "X-Pulsar-Is-Encrypted: true\n"};
+  }
+  Names asked;
+  run.write.confirm = [&](const std::string& topic, const plan::Warning& /*warning*/) {
+    CHECK(run.deletes == 0);
+    asked.push_back(topic);
+    return asked.size() != 2;
+  };
+  CHECK(run.apply_with_delays().removed == 19);
+  CHECK(asked == Names{Crowd::topic(9), Crowd::topic(10), Crowd::topic(17)});
+}
+
+TEST_CASE("a topic's copy of the namespace's policies ages, although another topic has read them again") {
+  Job job;
+  REQUIRE(job.reader.connect(job.plan, {}).has_value());
+  const LiveTopic first = LiveTopic::read(job.reader, {&job.members()[0]}).value();
+  job.cluster.steady_now += 2s;
+  const LiveTopic second = LiveTopic::read(job.reader, {&job.members()[1]}).value();
+  CHECK(second.has_fresh_policies());
+  CHECK_FALSE(first.has_fresh_policies());
+}
+
+TEST_CASE("the policies of a topic are requested unless its namespace is proven to have none") {
+  Run run;
+  run.add_leaks({"gone"});
+  const auto respond_with_entries = [&](int entries) {
+    run.cluster.respond(
+        "/__change_events/internalStats",
+        fmt::format(R"({{"entriesAddedCounter":{},"numberOfEntries":0,"totalSize":0,"state":"LedgerOpened",)"
+                    R"("lastConfirmedEntry":"1:-1","ledgers":[{{"ledgerId":1}}],"cursors":{{}},)"
+                    R"("compactedLedger":{{"ledgerId":-1}}}})",
+                    entries));
+  };
+  respond_with_entries(0);
+  bool is_requested = true;
+  SECTION("__change_events is empty") { is_requested = false; }
+  SECTION("it has had a message") { respond_with_entries(1); }
+  SECTION("it cannot be read") { run.cluster.fail("/__change_events/internalStats", 500); }
+  SECTION("it also has partitions") { run.cluster.respond("/__change_events/partitions", R"({"partitions":2})"); }
+  SECTION("the broker's defaults are unknown") { run.cluster.fail("/configuration/runtime", 403); }
+  CHECK(run.apply().removed == 1);
+  CHECK((run.cluster.count_requests("/shadowTopics") > 0) == is_requested);
+}
 
 TEST_CASE("a batch lasts a second from the end of its read, or as long as the read") {
   struct Row {
@@ -167,9 +338,9 @@ TEST_CASE("a batch lasts a second from the end of its read, or as long as the re
   run.delay_requests("/stats", row.read_time);
   CHECK(run.apply().removed == 55);
   const auto reads_per_batch = static_cast<std::size_t>(std::max(1, row.partitions));
-  // The last read confirms the last batch. A first read of three seconds is repeated, because it may have been paused.
+  // The metadata confirms the last batch. A first read of three seconds is repeated, because it may have been paused.
   const std::size_t repeated = row.read_time >= 1s ? 1 : 0;
-  CHECK(run.cluster.count_requests("/stats") == (repeated + row.batches + 1) * reads_per_batch);
+  CHECK(run.cluster.count_requests("/stats") == (repeated + row.batches) * reads_per_batch);
 }
 
 TEST_CASE("a subscription that is used during one batch is skipped in the next") {
@@ -345,8 +516,9 @@ TEST_CASE("the use of a subscription keeps its name on all topics of the namespa
 TEST_CASE("a namesake that is not part of the run is read too") {
   Job job;
   job.topic("refunds")["close"].consumers = 1;
-  Namesakes namesakes(job.plan);
-  CHECK(execute(job.plan, job.approvals(), {&job.members().front()}, job.reader, job.options, namesakes).skipped == 1);
+  Observations observations(job.plan);
+  CHECK(execute(job.plan, job.approvals(), {&job.members().front()}, job.reader, job.options, observations).skipped ==
+        1);
   CHECK(job.outcomes.at("close").detail == "the same name may be in use on acme/shop/refunds: 1 consumer is connected");
 }
 
@@ -406,12 +578,27 @@ TEST_CASE("a namesake whose use cannot be read keeps the others") {
   CHECK(job.cluster.removed.size() == removed);
 }
 
-TEST_CASE("only a topic with a namesake is read once more") {
+TEST_CASE("dry runs read each topic once, and a removal reads no message again") {
   Job job;
   job.add_leaks({"other"});
-  CHECK(job.dry_run().removed == 4);
-  CHECK(job.cluster.count_requests("orders/stats") == 1);
-  CHECK(job.cluster.count_requests("/stats") == 1 + 3 * 2);
+  job.cluster.respond("/entry/99", "");
+  Observations observations(job.plan);
+  REQUIRE(job.reader.connect(job.plan, {}).has_value());
+  REQUIRE(read_for_dry_runs(job.plan, job.plan.removals(), job.reader, job.options, observations).has_value());
+  CHECK(job.cluster.count_requests("/stats") == 4);
+  CHECK(job.cluster.count_requests("/internalStats") == 4 + 1);  // and __change_events
+
+  const std::size_t requests = job.cluster.count_requests("");
+  job.cluster.steady_now += 1h;
+  for (const plan::PlannedRemoval* removal : job.plan.removals())
+    CHECK(execute(job.plan, job.approvals(), {removal}, job.reader, job.options, observations).removed == 1);
+  CHECK(job.cluster.count_requests("") == requests);
+
+  const std::size_t messages = job.cluster.count_requests("/entry/99");
+  CHECK(job.apply().removed == 4);
+  CHECK(job.cluster.count_requests("/entry/99") == messages);
+  CHECK(job.cluster.count_requests("orders/stats") == 2);
+  CHECK(job.cluster.count_requests("refunds/stats") == 3);  // It has namesakes.
 }
 
 TEST_CASE("a load by the cleanup does not look like an unload, but a later unload does") {
@@ -432,9 +619,9 @@ TEST_CASE("a scalable topic is read before each removal") {
   run.add_leaks({"a", "b", "c"}, /*partitions=*/0, kScalableOrders);
   for (plan::PlannedRemoval& member : run.members()) run.confirmed[&member].is_uninspected = true;
   // The consumer connects after the read that confirms the first removal.
-  run.options.sleep = [&](Duration /*length*/) {
+  run.options.rules = [&]() -> Result<const Rules*> {
     if (!run.cluster.removed.empty()) run.cluster.topics.at(kScalableOrders)["b"].consumers = 1;
-    return true;
+    return &run.rules;
   };
   run.apply();
   CHECK(run.cluster.removed == Names{"orders a", "orders c"});
@@ -501,7 +688,7 @@ TEST_CASE("a cleanup stops before the next removal") {
     run.send_delete = [](const std::string& /*path*/) { return failed_reply(403); };
   }
   SECTION("after an interrupt") {
-    run.options.sleep = [&](Duration /*length*/) { return run.cluster.removed.empty(); };
+    run.options.is_interrupted = [&] { return !run.cluster.removed.empty(); };
     removed = 1;
   }
   SECTION("if the daemon's history becomes unreadable") {

@@ -5,8 +5,8 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/use_future.hpp>
+#include <boost/asio/redirect_error.hpp>
+#include <boost/asio/use_awaitable.hpp>
 
 #include "model/names.h"
 #include "pulsar/retention/pins.h"
@@ -101,8 +101,6 @@ cleanup::Reply successful_reply(std::string body) {
   reply.body = std::move(body);
   return reply;
 }
-
-boost::asio::awaitable<cleanup::Reply> as_awaitable(cleanup::Reply reply) { co_return reply; }
 
 }  // namespace
 
@@ -229,14 +227,43 @@ cleanup::Reply FakeCluster::send_delete(const std::string& path) {
 }
 
 cleanup::Get FakeCluster::async_get() {
-  return [this](const std::string& path) { return as_awaitable(reply_to(path.substr(0, path.find('?')))); };
+  return [this](const std::string& path) { return delayed_reply_to(path.substr(0, path.find('?'))); };
 }
 
-void FakeCluster::wait_for_completion(boost::asio::awaitable<void> work) {
-  std::future<void> result = boost::asio::co_spawn(io_, std::move(work), boost::asio::use_future);
-  io_.restart();
-  io_.run();
-  result.get();
+boost::asio::awaitable<cleanup::Reply> FakeCluster::delayed_reply_to(std::string path) {
+  co_await pass_steps(choose_delay());
+  cleanup::Reply reply = reply_to(path);
+  co_await pass_steps(choose_delay());
+  co_return reply;
+}
+
+boost::asio::awaitable<void> FakeCluster::pass_steps(int steps) {
+  if (steps == 0) co_return;
+  boost::asio::steady_timer timer(io_, boost::asio::steady_timer::time_point::max());
+  in_flight_.emplace(step_ + steps, &timer);
+  boost::system::error_code cancelled;
+  co_await timer.async_wait(boost::asio::redirect_error(boost::asio::use_awaitable, cancelled));
+}
+
+void FakeCluster::wait_steps(int steps) { wait_for_completion(pass_steps(steps)); }
+
+void FakeCluster::with_delays(const std::function<void()>& work) {
+  bool is_done = false;
+  scheduler_.for_each(2, 2, [&](std::size_t task) {
+    if (task == 0) {
+      work();
+      is_done = true;
+      return;
+    }
+    while (true) {
+      // Waiting for I/O puts this task behind the others that can run.
+      wait_for_completion(pass_steps(0));
+      scheduler_.wait_until([&] { return is_done || !in_flight_.empty(); });
+      if (is_done) return;
+      step_ = in_flight_.begin()->first;
+      in_flight_.extract(in_flight_.begin()).mapped()->cancel();
+    }
+  });
 }
 
 Result<std::string> FakeCluster::broker_metric(const std::string& /*broker*/, std::string_view name) {

@@ -1,7 +1,9 @@
 #pragma once
 // An in-memory admin API for the tests of lib/cleanup/apply. Its clock advances only when a test says so.
 
+#include <algorithm>
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <filesystem>
 #include <functional>
 #include <map>
@@ -78,31 +80,45 @@ class FakeCluster final : public cleanup::AdminApi {
   void fail(const std::string& suffix, int status);
   // Like a broker, refuses to delete a subscription that has a consumer.
   cleanup::Reply send_delete(const std::string& path);
+  // Runs `work`, which must not throw, and meanwhile ends the delays in order. Only then may there be delays.
+  void with_delays(const std::function<void()>& work);
+  // Lets the other requests advance by this many steps. The clock stands still.
+  void wait_steps(int steps);
   std::size_t count_requests(std::string_view suffix) const;
 
-  std::int64_t delayed_request_count() const override { return delayed_requests; }
+  std::int64_t delayed_request_count(std::string_view /*topic*/) const override { return delayed_requests; }
+  std::size_t request_limit() override { return max_requests; }
   std::int64_t suspension_count() override { return suspensions; }
   std::chrono::steady_clock::time_point now() const override { return steady_now; }
   cleanup::Get async_get() override;
-  void wait_for_completion(boost::asio::awaitable<void> work) override;
+  void sleep_until(std::chrono::steady_clock::time_point time) override { steady_now = std::max(steady_now, time); }
+  cleanup::Scheduler& scheduler() override { return scheduler_; }
   Result<std::string> broker_metric(const std::string& broker, std::string_view name) override;
 
   std::map<std::string, FakeTopic> topics;
   std::map<std::string, std::string> configuration;
   std::map<std::string, cleanup::Reply> replies;  // see respond()
   bool has_metrics = true;
-  std::vector<std::string> removed;  // the local name of the topic, a space, and the subscription
+  std::size_t max_requests = cleanup::kTopicsAtOnce;  // 1 makes a cleanup handle one topic at a time
+  std::vector<std::string> removed;                   // the local name of the topic, a space, and the subscription
   std::function<void(const std::string& path)> before_get = [](const std::string& /*path*/) {};
+  // How many steps a GET request takes to reach the cluster, and its response to come back.
+  std::function<int()> choose_delay = [] { return 0; };
   std::int64_t delayed_requests = 0;
   std::int64_t suspensions = 0;
   std::chrono::steady_clock::time_point steady_now{std::chrono::hours{1}};
 
  private:
+  boost::asio::awaitable<cleanup::Reply> delayed_reply_to(std::string path);
+  boost::asio::awaitable<void> pass_steps(int steps);
   cleanup::Reply reply_to(const std::string& path);
 
   TimeMs broker_now_ms_;
   std::vector<std::string> requests_;
+  std::int64_t step_ = 0;
+  std::multimap<std::int64_t, boost::asio::steady_timer*> in_flight_;  // by the step at which the delay ends
   boost::asio::io_context io_;
+  cleanup::Scheduler scheduler_{io_};
 };
 
 // An empty folder that is deleted with this object. Only one may exist at a time.

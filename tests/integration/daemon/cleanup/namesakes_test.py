@@ -74,10 +74,10 @@ def test_unreadable_namesake_fails_the_others_until_it_can_be_read(cleanup, brok
     cleanup.apply(removed=3, gone=1)
 
 
-def test_prompt_reads_each_namesake_once_more(cleanup, broker):
+def test_prompt_reads_each_namesake_once(cleanup, broker):
     cleanup.plan(*[Topic(f"t{i}", abandoned("close"), live()) for i in range(20)])
     cleanup.review("no", code=2)
-    assert len(broker.requests_to(".*/stats")) == 2 * 20
+    assert len(broker.requests_to(".*/stats")) == 20
 
 
 ONE_TOPIC = ("--topic", "acme/shop/refunds")

@@ -1,0 +1,62 @@
+#include "cleanup/apply/topic_order.h"
+
+#include <algorithm>
+#include <ranges>
+
+#include "cleanup/admin_api.h"
+
+namespace tidemark::cleanup {
+
+std::size_t TopicOrder::max_topics() const {
+  constexpr std::chrono::milliseconds kMaxWaitForRate{200};
+  if (interval_ <= Time::duration::zero()) return kTopicsAtOnce;
+  return std::clamp<std::size_t>(static_cast<std::size_t>(kMaxWaitForRate / interval_), 1, kTopicsAtOnce);
+}
+
+bool TopicOrder::may_start(std::size_t topic, std::size_t limit) const {
+  constexpr std::size_t kSingleRemovals = 3;
+  constexpr std::size_t kTopicsPerRemoval = 4;
+  if (topic != next_) return false;
+  if (running_.empty()) return true;
+  if (removals_ < kSingleRemovals || std::ranges::any_of(std::views::values(running_), &Topic::has_question))
+    return false;
+  return running_.size() < std::min({limit, max_topics(), kTopicsPerRemoval * (removals_ - kSingleRemovals + 1)});
+}
+
+void TopicOrder::start(std::size_t topic, const plan::Removals& removals) {
+  Topic started;
+  for (const plan::PlannedRemoval* removal : removals)
+    started.names.emplace(two_part_namespace_of(removal->topic), removal->subscription);
+  const auto is_shared = [&](const auto& name) { return started.names.contains(name); };
+  for (const auto& [index, earlier] : running_) {
+    if (std::ranges::any_of(earlier.names, is_shared)) started.earlier_namesakes.insert(index);
+  }
+  running_.emplace(topic, std::move(started));
+  next_ = topic + 1;
+}
+
+TopicOrder::Time TopicOrder::next_check() const {
+  Time next;
+  for (const Topic& topic : std::views::values(running_)) {
+    if (topic.stage == Stage::kChecking) next = std::max(next, topic.check_began + interval_);
+  }
+  return next;
+}
+
+void TopicOrder::begin_check(std::size_t topic, Time now) {
+  running_.at(topic).stage = Stage::kChecking;
+  running_.at(topic).check_began = now;
+}
+
+bool TopicOrder::may_ask(std::size_t topic) const {
+  return running_.begin()->first == topic && std::ranges::all_of(std::views::values(running_), &Topic::has_question);
+}
+
+bool TopicOrder::has_earlier_namesake_before(std::size_t topic, Stage stage) const {
+  return std::ranges::any_of(running_.at(topic).earlier_namesakes, [&](std::size_t earlier) {
+    const auto found = running_.find(earlier);
+    return found != running_.end() && found->second.stage < stage;
+  });
+}
+
+}  // namespace tidemark::cleanup
