@@ -12,8 +12,8 @@ import urllib.error
 import urllib.request
 
 import yaml
-from alert_rules import DEPLOY, RULES_FILE, with_floor
 
+from integration.deploy.alert_rules import DEPLOY, RULES_FILE, with_floor
 from support.conda import debian_only
 from support.processes import free_ports, kill_group, start_process
 from support.waiting import wait_until
