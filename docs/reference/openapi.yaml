@@ -104,7 +104,7 @@ paths:
         - {name: history, in: query, description: "`false` leaves out the topics and the time series.", schema: {type: boolean, default: true}}
         - {name: tenant, in: query, description: Include the topics of these tenants., schema: {type: array, items: {type: string}}}
         - {name: namespace, in: query, description: Include the topics of these namespaces., schema: {type: array, items: {type: string}}}
-        - {name: topic, in: query, description: "Include these topics, by their full names.", schema: {type: array, items: {type: string}}}
+        - {name: topic, in: query, description: "Include these topics. A name may omit `persistent://`.", schema: {type: array, items: {type: string}}}
       responses:
         "200":
           description: The state.
@@ -192,6 +192,11 @@ paths:
                   - {name: shop/orders, pinned_bytes: 700000000000, reclaimable_bytes: 640000000000, subscriptions: {abandoned: 41, ok: 12}}
                 owners:
                   - {name: team-checkout, subscriptions: {abandoned: 40}}
+                removals:
+                  since_ms: 1764547200000
+                  total: {removed: 220, freed_bytes: 411400000, announced: 40, notice_due_ms: 1769817600000}
+                  owners:
+                    - {name: team-checkout, removed: 220, freed_bytes: 411400000, announced: 40, notice_due_ms: 1769817600000}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -275,6 +280,7 @@ paths:
                     members_in_state: 1
                     partitions: 4
                     consumers: 0
+                    notice_due_ms: 1769817600000
                     age_seconds: 1209600
                     age_is_lower_bound: false
                     age_is_estimate: false
@@ -360,6 +366,7 @@ paths:
                     plannable: true
                     candidate: true
                     selected: true
+                    notice_due_ms: 1769817600000
                     silenced: null
                     protected: null
                     owner: team-checkout
@@ -558,6 +565,7 @@ paths:
                         count: {type: integer, description: The number of findings that this one stands for.}
                         min_pinned_bytes: {type: integer, description: A lower bound on what their cursors pin together.}
                         group: {type: string, description: The name group. Empty if there is none.}
+                        notice_due_ms: {$ref: "#/components/schemas/NoticeDue"}
               example:
                 at_ms: 1767225600000
                 total: 1
@@ -579,6 +587,7 @@ paths:
                     count: 1
                     min_pinned_bytes: 0
                     group: ""
+                    notice_due_ms: null
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -723,7 +732,7 @@ components:
           schema: {type: object, properties: {error: {type: string}}}
           example: {error: "limit must be an integer from 0 to 1000"}
     NotFound:
-      description: The cluster, topic or subscription is not monitored, or the rule does not exist.
+      description: The cluster, topic or subscription does not exist or is not monitored, or the rule does not exist.
       content:
         application/json:
           schema:
@@ -731,16 +740,31 @@ components:
             properties:
               error: {type: string}
               not_monitored: {type: string, x-optional: true, description: Present if this instance does not monitor the topic's namespace. It names the shard that does.}
+              removed: {$ref: "#/components/schemas/Removal", x-optional: true}
     Unavailable: {description: "The cluster's first poll has not ended yet, or too many requests are in progress.", content: *error}
 
   schemas:
     TopicName:
-      description: A topic in a query. It may omit `persistent://`.
+      description: |
+        A topic or partition in a query, such as `persistent://shop/orders/created` or `shop/orders/created-partition-0`.
+        A scalable topic is also found by its name without `topic://`, by its name before a migration, and by a segment's name.
       type: string
       pattern: "^((persistent|non-persistent|topic|segment)://)?[^/]+/[^/]+/[\\s\\S]"
     NotMonitored:
       description: Says which part of the requested objects this instance does not monitor, and which shard does. Null if it monitors all of them.
       type: [string, "null"]
+    NoticeDue:
+      description: |
+        The time from which a cleanup may remove the subscription, on the brokers' clock. It can be in the past.
+        For a group, it is the earliest time of any member. Null if there is no removal notice.
+      type: [integer, "null"]
+    Removal:
+      description: Says when the requested subscription was removed. That was after `seen_ms` and by `removed_ms`.
+      type: object
+      properties:
+        state: {$ref: "#/components/schemas/State", description: Its last state.}
+        seen_ms: {type: [integer, "null"], description: The last poll that listed the subscription.}
+        removed_ms: {type: integer, description: The first poll that did not list it.}
     State: {enum: [unknown, rewound, delayed, abandoned, suspect, idle, unused, unacked_blocked, ack_hole, stalled, lagging, ok]}
     Severity: {enum: [info, warning, critical]}
     Level: {enum: [cursor, subscription, topic, namespace, bookie, broker, cluster]}
@@ -924,6 +948,29 @@ components:
           items:
             type: object
             properties: {name: {type: string}, subscriptions: {$ref: "#/components/schemas/StateCounts"}}
+        removals:
+          description: The abandoned, unused or suspect subscriptions that were removed, and those whose removal is announced.
+          type: object
+          properties:
+            since_ms: {type: integer, description: When the daemon began to count. The state file keeps the counts across restarts.}
+            total:
+              type: object
+              properties:
+                removed: &removed {type: integer, description: A partitioned subscription counts once.}
+                freed_bytes: &freed {type: integer, description: The size of the closed ledgers that the removals let the brokers delete.}
+                announced: &announced {type: integer, description: The subscriptions that have a removal notice now.}
+                notice_due_ms: {$ref: "#/components/schemas/NoticeDue"}
+            owners:
+              description: Up to 1,000 owners, first those with the earliest notice, and then those with the most freed bytes.
+              type: array
+              items:
+                type: object
+                properties:
+                  name: {type: [string, "null"], description: Null for the subscriptions without an owner.}
+                  removed: *removed
+                  freed_bytes: *freed
+                  announced: *announced
+                  notice_due_ms: {$ref: "#/components/schemas/NoticeDue"}
 
     Storage:
       description: Where the space on the bookies went. Only `disks` counts all copies, and only the reclaimable sizes include tiered storage.
@@ -1054,6 +1101,8 @@ components:
         group: {type: [string, "null"], description: "The name group, if the subscription is abandoned, unused, suspect or idle."}
         members: {type: integer, description: "The number of subscriptions in a collapsed group, otherwise 1."}
         members_in_state: {type: integer, description: How many of the members are in `state`.}
+        notice_due_ms: {$ref: "#/components/schemas/NoticeDue"}
+        announced: {x-optional: true, type: integer, description: "How many of the members have a removal notice. Only `/api/v1/subscriptions` has this field."}
         partitions: {type: integer, description: 1 for a topic that is not partitioned.}
         consumers: *integer
         age_seconds: {type: [integer, "null"], description: "The time since the last activity, or since a stuck cursor advanced."}
@@ -1173,6 +1222,7 @@ components:
               plannable: {type: boolean, description: As in `Subscription`.}
               candidate: {type: boolean, description: It is one of `candidates`.}
               selected: {type: boolean, description: "See `remove`, `candidates` and `keep`."}
+              notice_due_ms: {$ref: "#/components/schemas/NoticeDue"}
               silenced: *text
               protected: *text
               owner: *text
@@ -1195,6 +1245,7 @@ components:
               plannable: {type: boolean}
               candidate: {type: boolean}
               selected: {type: boolean}
+              notice_due_ms: {$ref: "#/components/schemas/NoticeDue"}
               silenced: *text
               protected: *text
               owner: *text

@@ -50,6 +50,9 @@ inline advice::Situation make_advice_input(const monitor::PollResult& poll) {
 // Writes the JSON fields of /api/v1/overview that describe disks and throughput.
 void write_disk_trends(formats::JsonWriter& json, const monitor::PollResult& poll);
 
+// Writes the field `removals` of /api/v1/overview: the removed and the announced subscriptions.
+void write_removals(formats::JsonWriter& json, const results::Evaluation& evaluation);
+
 http::ServerResponse json_response(std::string json);
 http::ServerResponse error_response(int status, const std::string& message);
 // Converts an error from Evaluation::not_found() to a response: 404 if `topic` or its subscription does not exist or is

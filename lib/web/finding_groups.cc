@@ -10,14 +10,17 @@
 namespace tidemark::web {
 namespace {
 
-// If the finding reports a subscription's state, returns that subscription's name pattern, such as "web-*". Otherwise
-// returns an empty string.
-std::string find_subscription_pattern(const results::Evaluation& evaluation, const model::Finding& finding) {
-  if (!finding.is_state()) return {};
+// If the finding reports a subscription's state, the result has that subscription's name pattern and notice.
+FindingGroup make_single_finding_group(const results::Evaluation& evaluation, const model::Finding& finding) {
+  FindingGroup group{.largest = &finding, .pattern = {}, .pinned_bytes = finding.pinned_bytes};
+  if (!finding.is_state()) return group;
   const results::TopicPtr topic = evaluation.find_topic(finding.topic.value());
   const model::CursorVerdict* cursor = topic->find(finding.cursor.value());
-  if (cursor == nullptr) return {};
-  return std::string(results::group_of(*cursor));
+  if (cursor == nullptr) return group;
+  group.pattern = results::group_of(*cursor);
+  if (cursor->notice_due_ms)
+    group.notice_due_ms = evaluation.find_subscription(results::topic_of(*cursor), cursor->cursor)->notice_due_ms;
+  return group;
 }
 
 auto make_finding_group_key(const FindingGroup& group) {
@@ -34,6 +37,7 @@ auto make_finding_group_key(const FindingGroup& group) {
 FindingGroup merge_into_one_group(std::span<FindingGroup> members) {
   auto group = std::ranges::max(members, {}, &FindingGroup::pinned_bytes);
   group.count = std::ssize(members);
+  for (const FindingGroup& one : members) group.notice_due_ms = earlier_of(group.notice_due_ms, one.notice_due_ms);
   const auto partition_of = [](const FindingGroup& one) { return std::tie(one.largest->topic); };
   const auto end = std::ranges::unique(members, {}, partition_of).begin();
   group.pinned_bytes = std::transform_reduce(members.begin(), end, std::int64_t{0}, std::plus{},
@@ -48,7 +52,7 @@ std::vector<FindingGroup> finding_groups(const results::Evaluation& evaluation,
   std::vector<FindingGroup> groups;
   groups.reserve(evaluation.findings.size());  // reallocating the vector would double the peak memory
   for (const auto& finding : evaluation.findings | std::views::filter(matches))
-    groups.push_back({&finding, find_subscription_pattern(evaluation, finding), 1, finding.pinned_bytes});
+    groups.push_back(make_single_finding_group(evaluation, finding));
   std::ranges::sort(groups, {}, [](const FindingGroup& one) {
     return std::tuple(make_finding_group_key(one), std::tie(one.largest->topic), -one.pinned_bytes, one.largest);
   });

@@ -18,6 +18,7 @@ struct FindingGroup {
   // A lower bound on the bytes that the cursors pin together, without replicas. Only the largest cursor of each
   // partition counts, because the others pin the same messages.
   std::int64_t pinned_bytes = 0;
+  OptionalTime notice_due_ms = {};  // the earliest of the subscriptions whose states the findings report
 };
 
 // Groups the findings that `matches` selects. The result points into `evaluation`. Thread-safe.

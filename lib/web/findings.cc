@@ -111,6 +111,7 @@ http::ServerResponse search_findings(const monitor::PollResult& poll, Query& que
       json.member("count", match.count);
       json.member("min_pinned_bytes", match.pinned_bytes);
       json.member("group", match.pattern);
+      json.member("notice_due_ms", match.notice_due_ms);
     });
   }));
 }

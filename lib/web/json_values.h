@@ -43,6 +43,7 @@ inline void write_subscription(JsonWriter& json, const results::Subscription& su
   json.member("members_in_state", members != nullptr ? (*members)[last_known_state(subscription)] : 1);
   json.member("partitions", subscription.partitions.count);
   json.member("consumers", subscription.consumers);
+  json.member("notice_due_ms", subscription.notice_due_ms);
   json.member("age_seconds", age ? std::optional<std::int64_t>(age->count() / 1000) : std::nullopt);
   json.member("age_is_lower_bound", age_is_lower_bound(subscription, now));
   json.member("age_is_estimate", subscription.age.confirmed_since_ms.has_value());

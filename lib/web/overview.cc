@@ -131,6 +131,7 @@ http::ServerResponse get_overview(const monitor::PollResult& poll, Query& query)
     json.member("reclaimable_offloaded_bytes", evaluation.totals().pinned.offloaded.reclaimable);
     write_namespaces(json, evaluation);
     write_owners(json, evaluation);
+    write_removals(json, evaluation);
     report::write_storage(json, evaluation);
     write_finding_counts(json, evaluation);
     write_disk_trends(json, poll);

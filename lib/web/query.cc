@@ -60,7 +60,7 @@ std::string Query::topic() {
   if (value.find('/') != std::string::npos && value.find("://") == std::string::npos)
     value = model::full_topic_name(value);
   if (!value.empty() && !model::parse_topic(value))
-    reject("topic", "must have the form persistent://tenant/namespace/topic");
+    reject("topic", "must have the form tenant/namespace/topic or persistent://tenant/namespace/topic");
   return value;
 }
 
@@ -101,6 +101,27 @@ void Query::unescape_unless(std::string_view name, const std::function<bool(cons
     std::string unescaped = formats::unescape_name(value);
     if (unescaped != value && !exists(value)) value = std::move(unescaped);
     return;  // A repeated parameter is an error anyway.
+  }
+}
+
+void Query::resolve_scalable_topics(const std::function<bool(const std::string&)>& exists) {
+  const auto resolve = [&](std::string& typed) {
+    const std::string name = model::full_topic_name(typed);
+    if (typed.find('/') == std::string::npos || !model::parse_topic(name) || exists(name)) return;
+    const std::optional<model::SegmentName> segment = model::parse_segment(name);
+    std::string scalable = segment ? segment->topic : model::to_scalable_topic_name(name);
+    if (exists(scalable)) typed = std::move(scalable);
+  };
+  for (auto& [key, value] : parameters_) {
+    if (key == "topic") resolve(value);
+    if (key != "search" && key != "candidates_search") continue;
+    std::vector<std::string> words;
+    for (std::string_view rest = value; !rest.empty();) {
+      // Without a domain, the word is a part of the scalable topic's name already.
+      std::string& word = words.emplace_back(take_until(rest, ' '));
+      if (word.find("://") != std::string::npos) resolve(word);
+    }
+    value = fmt::to_string(fmt::join(words, " "));
   }
 }
 

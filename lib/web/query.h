@@ -45,6 +45,10 @@ class Query {
   // Undoes formats::escape_name() on the value of parameter `name`, unless `exists` accepts the value as it is.
   void unescape_unless(std::string_view name, const std::function<bool(const std::string&)>& exists);
 
+  // Replaces a topic that `exists` rejects with the scalable topic that it stands for, if `exists` accepts that one:
+  // the topic of a segment, or the one with the same name after "://". Applies to `topic` and to the words of a search.
+  void resolve_scalable_topics(const std::function<bool(const std::string&)>& exists);
+
   // Records an error if parameter `name` is present with an empty value.
   void reject_empty(std::string_view name);
   // Marks the parameter `name` as invalid. `problem` completes the message, as in reject("topic", "is required").

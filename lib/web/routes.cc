@@ -88,20 +88,24 @@ struct Clusters {
   }
 };
 
-// The link of an alert has names as the metrics' labels write them, such as "a\\b" for "a\b".
-void accept_names_from_labels(const results::Evaluation& evaluation, Query& query) {
-  query.unescape_unless("topic", [&](const std::string& topic) {
+// Accepts the other spellings of a name. The link of an alert has names as the metrics' labels write them, such as
+// "a\\b" for "a\b".
+void resolve_names(const results::Evaluation& evaluation, Query& query) {
+  const auto has_topic = [&](const std::string& topic) {
     return !evaluation.partitions_of(model::full_topic_name(topic)).empty();
-  });
+  };
+  query.unescape_unless("topic", has_topic);
+  query.resolve_scalable_topics(has_topic);
   query.unescape_unless("subscription", [&](const std::string& name) {
-    return results::CursorReader(evaluation, {.name = name}).next() != nullptr;
+    return results::CursorReader(evaluation, {.name = name}).next() != nullptr ||
+           !evaluation.find_removed([&](const model::RemovedCursor& one) { return one.cursor == name; }).empty();
   });
 }
 
 // The overview has no parameters and visits every finding, so it is built only once for each poll.
 http::ServerResponse respond(const Endpoint& endpoint, const Pages& pages, const monitor::PollResult& poll,
                              Query& query) {
-  accept_names_from_labels(*poll.evaluation, query);
+  resolve_names(*poll.evaluation, query);
   if (endpoint.respond != get_overview || query.error()) return endpoint.respond(poll, query);
   if (const auto built = pages.overviews.find(&poll); built != pages.overviews.end()) return built->second;
   return pages.overviews.emplace(&poll, get_overview(poll, query)).first->second;

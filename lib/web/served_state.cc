@@ -83,9 +83,11 @@ http::ServerResponse get_state(std::span<const ServedState> clusters, std::strin
   Query query(encoded_query);
   const std::size_t position = query.count("position", 0, kMaxPosition);
   const bool has_history = query.flag("history", true);
+  model::NameSet topics;
+  for (const std::string& topic : query.repeated("topic")) topics.insert(model::full_topic_name(topic));
   const inventory::Filter places{.only_tenants = repeated_names(query, "tenant"),
                                  .only_namespaces = repeated_names(query, "namespace"),
-                                 .only_topics = repeated_names(query, "topic")};
+                                 .only_topics = std::move(topics)};
   if (const std::optional<std::string> error = query.error()) return error_response(400, *error);
   if (position >= clusters.size()) return error_response(404, "no cluster has that position");
   const ServedState& state = clusters[position];

@@ -1,4 +1,6 @@
 // GET /api/v1/subscription
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <vector>
 
@@ -6,6 +8,7 @@
 #include "report/explanation.h"
 #include "web/endpoints.h"
 #include "web/json_values.h"
+#include "web/scope.h"
 
 namespace tidemark::web {
 namespace {
@@ -37,6 +40,30 @@ void write_history(JsonWriter& json, const monitor::CursorTrends::Samples& sampl
   });
 }
 
+http::ServerResponse removed_response(const model::RemovedCursor& removed) {
+  http::ServerResponse response = json_response(formats::json_object([&](JsonWriter& json) {
+    json.member("error", fmt::format("the subscription '{}' on {} was removed by {}", removed.cursor, removed.topic,
+                                     format_iso8601(removed.removed_ms)));
+    json.object("removed", [&] {
+      json.member("state", model::name_of(removed.state));
+      json.member("seen_ms", removed.seen_ms);
+      json.member("removed_ms", removed.removed_ms);
+    });
+  }));
+  response.status = 404;
+  return response;
+}
+
+http::ServerResponse missing_subscription_response(const monitor::PollResult& poll, const std::string& topic,
+                                                   const std::string& name, const Error& error) {
+  const results::Filter place{.topic = std::string(model::without_partition(topic))};
+  const std::vector<model::RemovedCursor> removed = poll.evaluation->find_removed(
+      [&](const model::RemovedCursor& one) { return one.cursor == name && place.matches_topic(one.topic); });
+  if (removed.empty() || describe_unmonitored(*poll.snapshot, {.topic = topic}))
+    return not_found_response(poll, topic, error);
+  return removed_response(removed.front());
+}
+
 }  // namespace
 
 http::ServerResponse get_subscription(const monitor::PollResult& poll, Query& query) {
@@ -47,7 +74,7 @@ http::ServerResponse get_subscription(const monitor::PollResult& poll, Query& qu
   if (const auto error = query.error()) return error_response(400, *error);
   const auto& evaluation = *poll.evaluation;
   const auto found = evaluation.find_subscription(topic, name);
-  if (!found) return not_found_response(poll, topic, found.error());
+  if (!found) return missing_subscription_response(poll, topic, name, found.error());
   const auto parent = model::without_partition(topic);
   std::vector<model::CursorVerdict> partitions;
   results::CursorReader cursors(evaluation, {.topic = std::string(parent), .name = name});

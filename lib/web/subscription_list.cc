@@ -119,6 +119,7 @@ Row row_with_group_totals(results::Group group) {
   group.worst.backlog_age_ms = group.backlog_age_ms;
   group.worst.pinned_bytes = group.pinned.pinned_bytes;
   group.worst.reclaimable_bytes = group.frees_bytes();
+  group.worst.notice_due_ms = group.notice_due_ms;
   return group;
 }
 
@@ -126,6 +127,7 @@ void write_row(JsonWriter& json, const Row& row, TimeMs now) {
   write_subscription(json, row.worst, now, &row.members);
   json.values("owners", row.owners | std::views::take(kMaxNamedOwners));
   json.member("owner_count", std::ssize(row.owners));
+  json.member("announced", static_cast<std::int64_t>(row.announced));
   json.member("pinned_complete", row.pinned.pinned_complete);
   json.member("frees_bytes", row.frees_bytes());
   json.member("plannable", row.listed > 0);

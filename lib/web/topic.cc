@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <map>
 #include <set>
 #include <tuple>
 #include <vector>
@@ -29,13 +30,16 @@ struct Marks {
   Names plannable;   // the default plan lists them
   Names candidates;  // see Ticks::is_candidate()
   Names selected;
-  Names listed;  // the plan for `selected` lists them
+  Names listed;                                // the plan for `selected` lists them
+  std::map<std::string_view, TimeMs> notices;  // the due dates of the announced subscriptions
 };
 
 void write_marks(JsonWriter& json, const Marks& marks, std::string_view name) {
   json.member("plannable", marks.plannable.contains(name));
   json.member("candidate", marks.candidates.contains(name));
   json.member("selected", marks.selected.contains(name));
+  const auto notice = marks.notices.find(name);
+  json.member("notice_due_ms", notice != marks.notices.end() ? OptionalTime(notice->second) : OptionalTime());
 }
 
 // The parameters that select the listed cursors.
@@ -255,6 +259,7 @@ http::ServerResponse get_topic(const monitor::PollResult& poll, Query& query) {
   Marks marks;
   for (const results::Subscription& one : subscriptions) {
     if (removable.is_in_default_plan(one)) marks.plannable.insert(one.cursor);
+    if (one.notice_due_ms) marks.notices.emplace(one.cursor, *one.notice_due_ms);
     if (ticks.is_candidate(one, removable)) marks.candidates.insert(one.cursor);
     if (ticks.contains(one, removable)) marks.selected.insert(ticked.emplace_back(one).cursor);
   }

@@ -18,6 +18,7 @@ type ClusterStatus = ApiSchemas["ClusterStatus"];
 type Finding = ResponseOf<"findings/search">["findings"][number];
 type Overview = ApiSchemas["Overview"];
 type Poll = NonNullable<ClusterStatus["poll"]>;
+type Removal = ApiSchemas["Removal"];
 type Severity = ApiSchemas["Severity"];
 type Subscription = ApiSchemas["Subscription"];
 type Topic = ApiSchemas["Topic"];

@@ -23,6 +23,22 @@ TEST_CASE("a topic in a query may omit its domain") {
   CHECK(Query("topic=topic://t/n/x").topic() == "topic://t/n/x");
 }
 
+TEST_CASE("a scalable topic is found by its short name, its old name and a segment's name") {
+  const auto resolved = [](const std::string& encoded) {
+    Query query(encoded);
+    query.resolve_scalable_topics(
+        [](const std::string& topic) { return topic == "topic://t/n/x" || topic.ends_with("://t/n/both"); });
+    return query;
+  };
+  for (const std::string name : {"t/n/x", "persistent://t/n/x", "t/n/x-partition-2", "segment://t/n/x/0000-7fff-1"}) {
+    INFO(name);
+    CHECK(resolved("topic=" + name).topic() == "topic://t/n/x");
+  }
+  CHECK(resolved("topic=t/n/both").topic() == "persistent://t/n/both");
+  CHECK(resolved("topic=t/n/missing").topic() == "persistent://t/n/missing");
+  CHECK(resolved("search=web+persistent://t/n/x+t/n/x").search() == "web topic://t/n/x t/n/x");
+}
+
 TEST_CASE("a name in a query is unescaped only if nothing has that name") {
   for (const bool exists : {true, false}) {
     Query query("subscription=a%5C%5Cb");

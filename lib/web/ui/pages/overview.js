@@ -3,6 +3,7 @@ import { answerCard, stepsCard } from "../parts/answer.js";
 import { diskCard } from "./disk_card.js";
 import { el, h } from "../parts/element.js";
 import { largestGroupsCard, loadLargestGroups } from "./largest_groups.js";
+import { removalsCard } from "./removals_card.js";
 import { useScreen } from "../state/screen.js";
 import { shareCards, unknownSizesCard, usageCard } from "../parts/storage.js";
 
@@ -21,6 +22,7 @@ function OverviewPage({ overview, bookies, groups, poll }) {
       el("div.stack", stepsCard(overview), usageCard(overview.usage)),
     ),
     largestGroupsCard(groups, overview, isComplete),
+    removalsCard(overview.removals),
     unknownSizesCard(storage),
     shareCards(storage),
   ];

@@ -65,6 +65,19 @@ function nextStepsCard({ remedy, commands }, isKnown) {
   );
 }
 
+/** @param {Subscription} row */
+const removalNotice = ({ notice_due_ms: dueMs }) =>
+  dueMs != null &&
+  notice(
+    "info",
+    el(
+      "span",
+      "A cleanup may remove this subscription and its unread messages from ",
+      el("strong", format.fullTime(dueMs)),
+      ", unless you use it or keep it.",
+    ),
+  );
+
 /** @param {Details["explanation"]} explanation */
 const keepCard = ({ keep_command: keep, end_keep_commands: end }) =>
   end.length > 0 &&
@@ -99,8 +112,7 @@ function SubscriptionPage({ details, findings }) {
   const isPartitioned = details.partition !== row.topic;
   // If the address names one partition, the explanation covers only that partition.
   const partition =
-    format.shortTopic(route.params.topic ?? "") !== format.shortTopic(row.topic) &&
-    format.shortTopic(details.partition);
+    isPartitioned && /-partition-\d+$/.test(route.params.topic ?? "") && format.shortTopic(details.partition);
   const ledgers = href("topic", { topic: details.partition, remove: row.plannable ? row.subscription : null });
   return [
     heading(
@@ -123,6 +135,7 @@ function SubscriptionPage({ details, findings }) {
         explanation.summary,
       ),
     ),
+    removalNotice(row),
     statCards(row, ledgers),
     el(
       "div.columns",

@@ -4,8 +4,8 @@ import * as format from "./format.js";
 import { muted } from "./text.js";
 
 /**
- * @typedef {Pick<Subscription, "state" | "severity" | "silenced" | "protected">
- *   & Partial<Pick<Subscription, "stale" | "members" | "members_in_state">>} HasState
+ * @typedef {Pick<Subscription, "state" | "severity" | "silenced" | "protected" | "notice_due_ms">
+ *   & Partial<Pick<Subscription, "stale" | "members" | "members_in_state" | "announced">>} HasState
  */
 
 export const FINDING_STATES = "abandoned,suspect,unused,idle,stalled,ack_hole,unacked_blocked,lagging,delayed,rewound";
@@ -27,7 +27,18 @@ function keptBadge(cursor) {
 }
 
 /**
- * Shows the state of a subscription or cursor, and whether it is stale, protected or silenced.
+ * Shows the date of a removal notice, if there is one. For a group, it is the first date of its members.
+ * @param {Pick<HasState, "notice_due_ms" | "members" | "announced">} cursor
+ */
+export function noticeBadge({ notice_due_ms: dueMs, members = 1, announced = members }) {
+  if (dueMs == null) return false;
+  const share = announced < members ? ` for ${format.number(announced)}\u00a0of\u00a0${format.number(members)}` : "";
+  const hint = `A cleanup may remove ${members > 1 ? "the first subscription" : "the subscription"} from ${format.fullTime(dueMs)}.`;
+  return badge("info", `removal due ${format.day(dueMs)}${share}`, hint);
+}
+
+/**
+ * Shows the state of a subscription or cursor, and whether it is stale, protected, silenced or announced for removal.
  * @param {HasState} cursor
  */
 export function stateBadges(cursor) {
@@ -38,5 +49,6 @@ export function stateBadges(cursor) {
     inState < members && muted(`${format.number(inState)}\u00a0of\u00a0${format.number(members)}`),
     cursor.stale && badge("neutral", "stale", "This is the last confirmed state."),
     keptBadge(cursor),
+    noticeBadge(cursor),
   );
 }

@@ -1,5 +1,5 @@
 // A list of findings, each with its next step and its evidence.
-import { badge } from "./badges.js";
+import { badge, noticeBadge } from "./badges.js";
 import { el, withKeys } from "./element.js";
 import { describeEvidence } from "./evidence.js";
 import * as format from "./format.js";
@@ -52,6 +52,10 @@ function disclosure(id, title, content) {
 const totalOf = ({ count, min_pinned_bytes: bytes }) =>
   count > 1 && bytes > 0 && el("p", `This group of findings pins at least ${format.bytes(bytes)}.`);
 
+/** @type {(finding: Finding) => Content} */
+const noticeOf = ({ notice_due_ms: dueMs, group, count }) =>
+  noticeBadge({ notice_due_ms: dueMs, members: group ? count : 1 });
+
 /**
  * @param {string} key
  * @param {Finding[]} findings The first is shown, and the others are in a box.
@@ -65,7 +69,7 @@ function item(key, [finding, ...repeats]) {
     badge(finding.severity, finding.severity),
     el(
       "div",
-      el("p", el("strong", finding.rule), " ", subjectOf(finding)),
+      el("p", el("strong", finding.rule), " ", subjectOf(finding), " ", noticeOf(finding)),
       totalOf(finding),
       el("p", finding.count > 1 && muted("For example: "), prose(finding.summary)),
       finding.remedy && el("p.muted.next-step", prose(finding.remedy)),

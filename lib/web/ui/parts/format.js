@@ -49,12 +49,27 @@ export const duration = known((ms) => {
 
 export const day = known((ms) => new Date(ms).toLocaleDateString("en-US", { month: "short", day: "numeric" }));
 
+export const fullDay = known((ms) => new Date(ms).toLocaleDateString("en-US", { dateStyle: "medium" }));
+
 export const clock = known((ms) =>
   new Date(ms).toLocaleTimeString("en-US", { hour: "2-digit", minute: "2-digit", hourCycle: "h23" }),
 );
 
 /** Formats Unix milliseconds in the browser's time zone. */
 export const time = known((ms) => `${day(ms)}, ${clock(ms)}`);
+
+/** Like time(), with the year and the name of the time zone, for a time that the reader may pass on. */
+export const fullTime = known((ms) =>
+  new Date(ms).toLocaleString("en-US", {
+    year: "numeric",
+    month: "short",
+    day: "numeric",
+    hour: "2-digit",
+    minute: "2-digit",
+    hourCycle: "h23",
+    timeZoneName: "short",
+  }),
+);
 
 /** @type {(name: string) => string} Turns an identifier such as "retention_filling" into "Retention filling". */
 export const words = (name) => name.charAt(0).toUpperCase() + name.slice(1).replaceAll("_", " ");

@@ -26,11 +26,34 @@ export const isBadLink = (error) => [400, 404, 414, 431].includes(statusOf(error
 const button = (text, page, params) => el("a.button", { href: href(page, params) }, text);
 
 /**
+ * @param {string} topic
+ * @param {string} subscription
+ * @param {Removal} removal
+ */
+function removedMessage(topic, subscription, { state, seen_ms: seenMs, removed_ms: removedMs }) {
+  const followsGap = seenMs != null && removedMs - seenMs > format.HOUR_MS;
+  const when = followsGap ? `between ${format.fullTime(seenMs)} and` : "by";
+  return message(
+    "Subscription removed",
+    [
+      name(subscription),
+      " was removed from ",
+      name(format.shortTopic(topic)),
+      ` ${when} ${format.fullTime(removedMs)}.`,
+    ],
+    `Its last state was ${state}. A consumer that connects now gets a new subscription.`,
+    button("Search subscriptions", "subscriptions", { search: format.shortTopic(topic) }),
+  );
+}
+
+/**
  * @param {Error} error
  * @param {Route} route
  */
 export function errorMessage(error, { page, params: { topic = "", subscription } }) {
   if (error instanceof ApiError && error.isUnmonitored) return message("Not monitored here", error.message);
+  if (error instanceof ApiError && error.removed && subscription)
+    return removedMessage(topic, subscription, error.removed);
   if (isGone(error) && (page === "topic" || page === "subscription")) {
     return message(
       `${format.words(page)} not found`,

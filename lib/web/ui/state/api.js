@@ -12,12 +12,15 @@ export class ApiError extends Error {
   /**
    * @param {number} status The HTTP status, or 0 if there was no response.
    * @param {string} message
-   * @param {boolean} isUnmonitored True if the object may exist, but this instance does not monitor it.
+   * @param {{not_monitored?: string, removed?: Removal}} body The API's response.
    */
-  constructor(status, message, isUnmonitored = false) {
+  constructor(status, message, body = {}) {
     super(message);
     this.status = status;
-    this.isUnmonitored = isUnmonitored;
+    /** True if the object may exist, but this instance does not monitor it. */
+    this.isUnmonitored = Boolean(body.not_monitored);
+    /** Set if the subscription was removed recently. */
+    this.removed = body.removed;
   }
 }
 
@@ -52,11 +55,7 @@ export async function request(path, params, timeoutMs = TIMEOUT_MS) {
     throw new ApiError(0, NOT_RESPONDING);
   }
   if (response.ok && body) return body;
-  throw new ApiError(
-    response.status,
-    body?.error ?? foreignResponseText(response.status),
-    Boolean(body?.not_monitored),
-  );
+  throw new ApiError(response.status, body?.error ?? foreignResponseText(response.status), body ?? {});
 }
 
 /** Reads one poll of one cluster. A poll's data never changes, so a response is used again. */
