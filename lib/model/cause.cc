@@ -16,10 +16,10 @@ constexpr std::array<CauseDescriptor, static_cast<std::size_t>(Cause::kOtherFile
     {Cause::kLeak, Category::kNoConsumer, Loss::kAbandonedBacklog, "no_consumer", "pinned", FindingCause::kPinned,
      "The backlog of an inactive subscription that the default plan lists."},
     {Cause::kReconnecting, Category::kNoConsumer, Loss::kIdleBacklog, "idle", "pinned", FindingCause::kPinned,
-     "The backlog of an inactive subscription in the hour after a broker restart, while a plan waits for its "
-     "consumer."},
+     "The backlog of an inactive subscription in the hour after a broker restart, when its consumer may still "
+     "reconnect."},
     {Cause::kIdle, Category::kNoConsumer, Loss::kIdleBacklog, "idle", "idle", FindingCause::kIdle,
-     "The backlog of a subscription whose consumer left too recently for the default plan."},
+     "The backlog of a subscription that has no consumer, but has not been inactive long enough for the default plan."},
     {Cause::kJustUsed, Category::kRecentlyUsed, Loss::kIdleBacklog, "idle", "idle", FindingCause::kIdle,
      "The backlog of a subscription whose consumer left within the last hour."},
     {Cause::kScheduledJob, Category::kBacklog, Loss::kIdleBacklog, "lagging", "idle", FindingCause::kIdle,
@@ -33,7 +33,7 @@ constexpr std::array<CauseDescriptor, static_cast<std::size_t>(Cause::kOtherFile
     {Cause::kBrokerUnread, Category::kUnread, Loss::kUnknown, "unverified", "unknown", FindingCause::kLagging,
      "The backlog of a subscription whose broker could not be read."},
     {Cause::kUnloaded, Category::kUnread, Loss::kUnknown, "unknown", "unknown", FindingCause::kLagging,
-     "What a subscription may need on an unloaded topic, where its position is unknown."},
+     "Data of an unloaded topic that a subscription with an unknown position may still need."},
     {Cause::kUnacknowledged, Category::kStuck, Loss::kNothing, "unacknowledged", "pinned", FindingCause::kPinned,
      "The backlog behind messages that a consumer does not acknowledge."},
     {Cause::kStalled, Category::kStuck, Loss::kNothing, "stalled", "pinned", FindingCause::kPinned,

@@ -32,7 +32,8 @@ TEST_CASE("the rule reference is up to date") {
 
 The `rule` field of a finding names a cursor state or a rule. The scopes and severities below are defaults; a single
 finding can differ. A silenced finding always has severity `info`. "Needs" says how long Tidemark must watch before a rule
-can report. A scan is one poll.
+can report. A scan is one poll. An inspection is a request for one topic's cursors and ledgers, which Tidemark makes
+only when needed. The [glossary](../glossary.md) explains the other words.
 
 ## Cursor states
 

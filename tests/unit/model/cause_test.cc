@@ -20,11 +20,12 @@ constexpr const char* kIntroduction = R"(# Causes of disk usage
 
 <!-- Generated from the table in lib/model/cause.cc. Update with: tests/run.sh update -->
 
-Every byte on the bookies' disks has one cause. All outputs add up the same bytes, but they name the causes differently.
-The tables below give those names. Several causes can share one.
+Every byte on the bookies' disks has one cause. The scan, the metrics and the JSON count the same bytes,
+but use different names for the causes. The tables below give those names. Several causes can share one name.
 
-If several cursors or a retention policy need the same byte, it belongs to the first of these: the retention
-policy, a cursor that no cleanup would remove, and the slowest cursor.
+If several cursors or a retention policy need the same byte, the byte counts once. It counts for the retention policy
+if that policy needs it. Otherwise it counts for a cursor that no cleanup would remove, and otherwise for the slowest
+cursor.
 
 - **Bar** is the label in `tidemark scan` and in the web UI.
 - **Growth** is the label `cause` of `tidemark_disk_growth_bytes_per_second`, and the cause of a

@@ -80,7 +80,9 @@ extern constexpr Rule kRule{
     .id = model::RuleId::kBookieReadOnly,
     .level = model::Level::kBookie,
     .severity = model::Severity::kCritical,
-    .description = "A bookie is read-only. It is a warning if it has ample space, and enough others are writable.",
+    .description =
+        "A bookie is read-only. The finding is only a warning if the bookie has ample space, and enough other bookies "
+        "are writable.",
     .needs = "One poll.",
     .remedy = "Delete data and force a compaction, or enlarge the disk and then restart the bookie.",
     .check_cluster = check,

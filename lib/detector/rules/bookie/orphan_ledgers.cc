@@ -294,7 +294,7 @@ extern constexpr Rule kRule{
     .level = model::Level::kCluster,
     .severity = model::Severity::kWarning,
     .description = "BookKeeper holds ledgers that no topic, cursor or schema is known to refer to.",
-    .needs = "One poll. Two ledger lists, an hour apart, confirm the orphans.",
+    .needs = "One poll. The orphans are confirmed when two ledger lists, read an hour apart, both have them.",
     .remedy = kRemedyByCause,
     .check_cluster = check,
 };

@@ -165,7 +165,9 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .description =
         "A bookie's disk is full of deleted data that is not being compacted, or its garbage collector has stopped.",
-    .needs = "One poll. Data that is deleted while Tidemark runs is first given time for two garbage collections.",
+    .needs =
+        "One poll. If the data was deleted while Tidemark was running, the rule first waits for two garbage "
+        "collections.",
     .remedy = kRemedyByCause,
     .check_cluster = check_garbage,
 };

@@ -66,7 +66,9 @@ extern constexpr Rule kRule{
     .level = model::Level::kCluster,
     .severity = model::Severity::kCritical,
     .description = "Fewer bookies are writable than the ensemble size requires, or the last spare bookie is lost.",
-    .needs = "One poll. If too few bookies respond, the cause is `unconfirmed`, and it is a warning until writes fail.",
+    .needs =
+        "One poll. If too few bookies respond, the cause is `unconfirmed`, and the finding is only a warning until "
+        "writes fail.",
     .remedy = "Free disk space, start any stopped bookies, or add bookies.",
     .needs_topic = [](const TopicContext& c) { return c.topic.last_ledger_failed; },
     .check_cluster = check,

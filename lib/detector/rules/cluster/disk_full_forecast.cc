@@ -81,7 +81,9 @@ extern constexpr Rule kRule{
     .level = model::Level::kBookie,
     .severity = model::Severity::kWarning,
     .description = "A bookie's ledger or index disk is near its usage limit, or will reach it at the current traffic.",
-    .needs = "One poll. Growth that no topic explains needs two thirds of detect.disk_min_history.",
+    .needs =
+        "One poll. Growth that no topic explains needs two days of history by default (two thirds of "
+        "detect.disk_min_history).",
     .remedy = "Remove the subscriptions that pin the most storage, reduce retention or add capacity.",
     .check_cluster = check,
 };

@@ -94,7 +94,8 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .reads_internal_stats = true,
     .description = "Delayed messages are about to expire, or have expired, before delivery.",
-    .needs = "Up to three quarters of the TTL for the warning, and two inspections of the topic for a loss.",
+    .needs =
+        "The warning comes after up to three quarters of the TTL. Detecting a loss needs two inspections of the topic.",
     .remedy = "Raise the TTL above the longest delivery delay.",
     .update_cursor = update_cursor,
     .check_topic = check,

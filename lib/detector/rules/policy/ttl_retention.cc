@@ -169,7 +169,9 @@ extern constexpr Rule kRule{
     .level = model::Level::kNamespace,
     .severity = model::Severity::kInfo,
     .description = "A namespace holds data that is older than its TTL and retention allow.",
-    .needs = "One poll for unacknowledged data. Acknowledged data needs two inspections, up to six hours apart.",
+    .needs =
+        "One poll for unacknowledged data. Acknowledged data needs two inspections of the topic, which can be six "
+        "hours apart.",
     .remedy =
         "Inspect `worst_topic` in the evidence. If it is unloaded, load it so that the broker expires and trims its "
         "data.",

@@ -303,9 +303,9 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .checks_scalable_topics = true,
     .description =
-        "A client has replaced its subscriptions again and again, and left the old ones behind, or a topic has too "
-        "many "
-        "to track. For a day after a cleanup, the finding stays as `info` if the client still has generated names.",
+        "A client keeps creating new subscriptions and leaves the old ones behind, or a topic has too many "
+        "subscriptions to track. For a day after a cleanup, the finding stays as `info` if the client still has "
+        "generated names.",
     .needs = "One poll.",
     .remedy = "Make sure that the client uses a fixed subscription name or a reader. Then remove the leftovers.",
     .check_topic = check_untracked_topic,

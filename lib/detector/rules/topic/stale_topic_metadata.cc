@@ -125,11 +125,12 @@ extern constexpr Rule kRule{
     .level = model::Level::kNamespace,
     .severity = model::Severity::kInfo,
     .description =
-        "The topic list, the partition metadata and the loaded topics of a namespace disagree, or most of its 100 or "
-        "more topics are unloaded, empty and unmodified for detect.abandoned_after.",
+        "The metadata store, such as ZooKeeper, may have stale nodes. Either a namespace's topic list disagrees with "
+        "its partition metadata or loaded topics, or the namespace has at least 100 topics and most are unloaded, "
+        "empty and unmodified for detect.abandoned_after.",
     .needs =
-        "One poll for empty topics. A mismatch needs the hourly comparison and a second one a minute later; a scan "
-        "shows it as unconfirmed.",
+        "One poll for empty topics. The daemon compares the lists every hour, and reports a mismatch that is still "
+        "there a minute later. A scan compares them once, and marks a mismatch as unconfirmed.",
     .remedy =
         "Inspect the topics in `names` in the evidence. Create missing partitions, raise a partition count that is too "
         "low, and ask the owner whether empty topics are needed.",
