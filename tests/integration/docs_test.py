@@ -134,6 +134,40 @@ def test_configuration_examples_are_valid(page, tidemark, tmp_path):
             assert "missing.ndjson" in result.stderr, example
 
 
+SCAN_ALL = r"tidemark scan .*--all"
+WHAT_IF = r"tidemark plan .*--what-if expire="
+
+
+@pytest.mark.parametrize(
+    "words, command, rule",
+    [
+        ("cursor leak", "tidemark scan", "abandoned"),
+        ("Topic has active subscriptions", SCAN_ALL, "deletion_blocked"),
+        ("Topic has active producers/subscriptions", SCAN_ALL, "deletion_blocked"),
+        ("markDeletePosition", "tidemark explain ", None),
+        ("lastConfirmedEntry", "tidemark explain ", None),
+        ("subscriptionExpirationTimeMinutes", WHAT_IF, "expiration_unset"),
+        ("namespaces set-subscription-expiration-time", WHAT_IF, "expiration_unset"),
+        ("2.8.1", WHAT_IF, "expiration_legacy_zero"),
+        ("remove-subscription-expiration-time", WHAT_IF, "expiration_legacy_zero"),
+        ("messageTTL", SCAN_ALL, "ttl_retention"),
+        ("ZooKeeper", SCAN_ALL, "stale_topic_metadata"),
+        ("bookie_ledger_dir", "tidemark scan", None),
+        ("bookie_SERVER_STATUS", "tidemark scan", "bookie_read_only"),
+        ("600,000 topics", "tidemark scan ", None),
+    ],
+)
+def test_a_search_for_pulsars_words_leads_to_a_command(words, command, rule):
+    """The first section that has the words must have the command, and name the rule or state that it reports."""
+    sections = (ROOT / "docs/symptoms.md").read_text().split("\n## ")[1:]
+    section = next((section for section in sections if words in section), "")
+    commands = "".join(re.findall(r"^```sh\n(.*?)^```", section, re.M | re.S))
+    assert re.search(f"^{command}", commands, re.M), section
+    if rule:
+        assert f"`{rule}`" in section
+        assert re.search(rf"^(\||###) `{rule}`", (ROOT / "docs/reference/rules.md").read_text(), re.M)
+
+
 def test_the_readme_lists_every_page():
     table = (ROOT / "README.md").read_text().partition("\n## Documentation\n")[2]
     listed = {ROOT / path for path in re.findall(r"\]\(([^)#]+)", table)}
