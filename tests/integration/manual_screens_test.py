@@ -85,4 +85,5 @@ def test_recovery_guide_quotes_the_messages_of_the_cleanup():
     files = [*ROOT.glob("lib/**/*.cc"), *ROOT.glob("daemon/cleanup/*.cc")]
     sources = "".join(path.read_text() for path in files)
     quoted = first_column("docs/bookie-recovery.md", "The cleanup refuses a bookie")
+    sources = re.sub(r"\{[^{}]*\}%", "N%", sources)  # The guide writes N for a percentage.
     assert quoted and [message for message in quoted if f'"{message}' not in sources] == []
