@@ -21,7 +21,7 @@ def deployment(broker):
 def test_scan_lists_only_the_group(broker):
     report = run("scan", broker.url, "--group", "web-*", "--format", "json").json()
     assert {row["cursor"] for row in report["cursors"]} == {*PODS, IDLE}
-    assert {row["cursor"] for row in report["findings"] if row["cursor"]} == set(PODS)
+    assert {row["cursor"] for row in report["findings"] if row["cursor"]} == {*PODS, IDLE}
     screen = run("scan", broker.url, "--group", "web-*").out
     assert "Subscriptions of 'web-*': 3 abandoned, 1 idle." in screen and "web-admin" not in screen, screen
 
