@@ -45,7 +45,7 @@ def command_line():
         helps[f"tidemark {command}"] = output(command, "--help")
     for command, text in helps.items():
         yield Name("command", "", command)
-        for short, long in re.findall(r"(?m)^  (?:(-\w), )?(--[a-z0-9-]+)", text):
+        for short, long in re.findall(r"(?m)^  (?:(-\w), )?(--[a-z0-9.-]+)", text):
             yield from (Name("option", command, option) for option in (short, long) if option)
 
 

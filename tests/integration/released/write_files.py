@@ -1,4 +1,6 @@
-"""Writes the state file, plans, recordings and audit log of a release. To add a release to the tests:
+"""Writes the state file, plans, recordings and audit log of a release, and one whole installation.
+
+To add a release to the tests:
 
 1. If it writes a new field, extend cluster.py and this script until a file has it. Add topics instead of changing them,
    because the plans of earlier releases refer to them.
@@ -15,12 +17,13 @@
 import json
 import lzma
 import pathlib
+import re
 import shutil
 import sys
 import tempfile
 import time
 
-from integration.daemon.cleanup.plan_file import after_removal, live
+from integration.daemon.cleanup.plan_file import PODS, after_removal, live
 from integration.released.cluster import HOLE, START, Cluster, Edited, Used, clock_at
 from integration.released.contents import RELEASES, SCHEMA, facts, unused_state_fields
 from support.fake_broker import DAY, topic_name, topic_path
@@ -216,11 +219,47 @@ def write_audit_log(out, work):
     shutil.copyfile(log, out / log.name)
 
 
+def write_installation(out, work):
+    """A daemon with its rules and history, and the folder of a scheduled cleanup that has run once and has keeps.
+
+    `work` becomes /etc/tidemark in the files, and the broker's address becomes BROKER_ADDRESS.
+    """
+    config, plan = work / "tidemark.yml", work / "plan.yaml"
+    with clock_at(START, work), Cluster() as cluster:
+        settings = {
+            "listen": "127.0.0.1:0",
+            "clusters": [{"name": "fake", "url": cluster.broker.url, "namespaces": {"exclude": ["acme/quota"]}}],
+            "poll": {key.removeprefix("poll."): value for key, value in FAST.items()},
+            "state": {"path": str(work / "state")},
+            "detect": {"overrides": [{"subscription": "archiver", "abandoned_after": "60d"}]},
+            "owners": [{"group": "web-*", "owner": "storefront"}],
+            "silences": [{"subscription": "export", "reason": "read once a year"}],
+        }
+        config.write_text(json.dumps(settings, indent=1) + "\n")
+        # Only the daemon's history shows this consumer.
+        cluster.subscription("backfill").consumers = 1
+        with Daemon(None, config=config.read_text()) as daemon:
+            daemon.wait_polls(3)
+            cluster.subscription("backfill").consumers = 0
+            daemon.wait_polls(3)
+        check(run("plan", "--config", config, "--out", plan), 0)
+        kept = rf'("({PODS[0]}|sub_invoices)", topic: "[^"]*/(orders|sessions)", keep:) false'
+        plan.write_text(re.sub(kept, r"\1 true", plan.read_text()))
+        check(run_cleanup(plan, "--approve=report", "--apply", "--yes", "--wait=0s"), 0)
+        check(run("plan", "--config", config, "--out", plan), 0)
+    folder = out / "installation"
+    (folder / "state").mkdir(parents=True)
+    shutil.copyfile(work / "state/fake.state", folder / "state/fake.state")
+    for file in (config, plan, work / "plan.yaml.audit.jsonl"):
+        text = file.read_text().replace(str(work), "/etc/tidemark").replace(cluster.broker.authority, "BROKER_ADDRESS")
+        (folder / file.name).write_text(text)
+
+
 def main():
     out = RELEASES / sys.argv[1]
     out.mkdir()
     shutil.copyfile(SCHEMA, out / SCHEMA.name)
-    for write in (write_state, write_recordings, write_plans, write_audit_log):
+    for write in (write_state, write_recordings, write_plans, write_audit_log, write_installation):
         with tempfile.TemporaryDirectory() as work:
             write(out, pathlib.Path(work))
 
