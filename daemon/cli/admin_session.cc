@@ -178,6 +178,10 @@ cleanup::Reply AdminSession::send_delete(cleanup::Permit /*permit*/, const std::
   return reply;
 }
 
+cleanup::Reply AdminSession::delete_property(const std::string& path) {
+  return wait_for(fetch_from_any_broker(http::Method::kDelete, path));
+}
+
 cleanup::Reply AdminSession::send_put(const std::string& path, const std::string& json) {
   const Change change{.json = json};
   return wait_for(fetch_from_any_broker(http::Method::kPut, path, &change));
