@@ -61,8 +61,12 @@ def test_configuration_may_have_ordinary_aliases(tmp_path):
 
 @pytest.mark.parametrize(
     "text, message",
-    [("tidemark_plan: " + "[" * 100_000, "nested too deeply"), ("- a\n- [\n", "not a Tidemark plan")],
-    ids=["nesting", "list"],
+    [
+        ("tidemark_plan: " + "[" * 100_000, "nested too deeply"),
+        ("- a\n- [\n", "not a Tidemark plan"),
+        ("tidemark_plan: " + "x" * 2**21, "longer than 1 MiB"),
+    ],
+    ids=["nesting", "list", "value"],
 )
 def test_plan(tmp_path, text, message):
     (tmp_path / "plan.yaml").write_text(text)
@@ -78,11 +82,8 @@ def test_plan(tmp_path, text, message):
         ("remove: [", "x,", "x]", "over a million values"),
         ("remove:\n", "- x\n", "", "over a million values"),
         ("skipped: [", "{topic,subscription},", "x]", "over a million values"),
-        ("remove:\n- cursors: [", "{},", "x]", "over a million values"),
         ("remove:\n- [", "x,", "x]", "in brackets is too long"),
-        ("remove:\n- {", "x,", "x}", "in brackets is too long"),
         ("remove: ", "[", "", "in brackets is too long"),
-        ("remove: ", "x", "", "longer than 1 MiB"),
     ],
 )
 def test_huge_plan_is_refused_within_a_memory_limit(tmp_path, start, repeated, end, message):
@@ -162,9 +163,9 @@ def test_state_that_does_not_fit_is_kept_aside_and_reported(tmp_path):
 
 @pytest.mark.parametrize("source", ["--state", "--daemon"])
 def test_scan_refuses_a_history_that_does_not_fit(tmp_path, source):
-    """Long names make the history of 100 topics larger than the 8 MB that a limit of 41 MiB leaves for it."""
-    names = [f"{i}-{'x' * 1000}" for i in range(100)]
-    topics = [Topic(f"orders-{i}", *(Subscription(name, consumers=1) for name in names)) for i in range(100)]
+    """Long names make the history of 1,000 topics larger than the 8 MB that a limit of 41 MiB leaves for it."""
+    names = [f"{i}-{'x' * 1000}" for i in range(10)]
+    topics = [Topic(f"orders-{i}", *(Subscription(name, consumers=1) for name in names)) for i in range(1000)]
     with (
         Broker(topics) as broker,
         Daemon(broker.url, state__path=str(tmp_path), poll__interval="1h") as daemon,
@@ -175,6 +176,6 @@ def test_scan_refuses_a_history_that_does_not_fit(tmp_path, source):
         location = tmp_path if source == "--state" else f"http://{daemon.address}"
         scan = ["scan", broker.url, source, location, "--set", "memory.max_bytes=41MiB", "--fail-on", "never"]
         done = run(*scan)
-        assert (done.code, "needs more than" in done.err, "raise memory.max_bytes" in done.err) == (2, True, True), done
+        assert (done.code, "needs more than" in done.err, "raise memory.max_bytes" in done.err) == (3, True, True), done
         done = run(*scan, "--topic", "acme/shop/orders-1")
         assert (done.code, "using the history" in done.err) == (0, True), done

@@ -5,7 +5,8 @@ import urllib.parse
 
 import pytest
 
-from support.fake_broker import Broker, Override
+from integration.daemon.cleanup.plan_file import suspect
+from support.fake_broker import Broker, Override, Topic
 from support.program import Daemon, run
 from support.waiting import wait_until
 
@@ -81,3 +82,47 @@ def test_daemon_asks_until_it_has_a_complete_response(broker, prometheus, failin
     prometheus.choose_fault = respond
     with Daemon(broker.url, restore__prometheus_url=prometheus.url, restore__interval="100ms"):
         wait_until(lambda: answered, lambda: f"a query after the outage; {len(outage)} failures are left")
+
+
+class SlowSearches(Broker):
+    """A Prometheus that has the brokers' metrics, and takes a while to search for a batch of idle subscriptions."""
+
+    METRICS = ("back_log", "consumers_count", "last_consumed_flow_timestamp")
+
+    def __init__(self):
+        super().__init__([])
+        self.running, self.concurrency = [], []
+        labels = {"cluster": "fake", "namespace": "acme/shop"}
+        self.override(QUERIES, **vector())
+        names = ({"__name__": f"pulsar_subscription_{name}", **labels} for name in self.METRICS)
+        self.override("/api/v1/query", query="__name__", **vector(*names))
+
+    def _handle(self, handler):
+        if "resets" in handler.path and "subscription%3D" in handler.path:
+            self.running.append(handler)
+            self.concurrency.append(len(self.running))
+            self.closing.wait(0.3)
+            self.running.remove(handler)
+        super()._handle(handler)
+
+
+@pytest.fixture
+def six_batches():
+    with Broker([Topic("orders", *(suspect(f"gone-{i}", minutes=5) for i in range(300)))]) as broker:
+        yield broker
+
+
+def test_only_a_command_searches_several_batches_at_once(six_batches):
+    with SlowSearches() as prometheus:
+        assert "missing" not in warnings(six_batches, prometheus)
+        assert (len(prometheus.concurrency), 1 < max(prometheus.concurrency) <= 4) == (6, True)
+    with SlowSearches() as prometheus, Daemon(six_batches.url, restore__prometheus_url=prometheus.url):
+        wait_until(lambda: len(prometheus.concurrency) == 6, "the daemon has searched every batch")
+        assert max(prometheus.concurrency) == 1
+
+
+def test_failed_searches_count_every_subscription_without_history(six_batches):
+    with SlowSearches() as prometheus:
+        prometheus.override(QUERIES, query="resets", status=400, body="{}")
+        assert "missing for 300 of 300 idle subscriptions" in warnings(six_batches, prometheus)
+        assert len(prometheus.concurrency) == 4

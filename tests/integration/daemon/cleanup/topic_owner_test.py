@@ -1,5 +1,6 @@
 """Requests about a topic skip a redirect that they have followed before."""
 
+import itertools
 import socket
 
 import pytest
@@ -54,8 +55,10 @@ def test_most_requests_go_directly_to_the_owner(cluster, cleanup):
 
 @pytest.mark.parametrize("stops", [False, True], ids=["redirects", "stops"])
 def test_removal_follows_a_topic_that_moves(cluster, cleanup, stops):
+    requests = itertools.count(1)
+
     def move_after_two_requests():
-        if cluster.owner is cluster.first and len(cluster.first.requests_to(ORDERS)) == 2:
+        if next(requests) == 2:
             cluster.owner = cluster.second
             if stops:
                 cluster.first.server.socket.shutdown(socket.SHUT_RDWR)
