@@ -208,6 +208,7 @@ part_benchmarks() {
   check tests/bench/memory_bench.py
   check tests/bench/ledgers_bench.py build/release/daemon/tidemark
   check tests/bench/cleanup_bench.py
+  check "$TIDEMARK_PYTHON" tests/bench/latency_bench.py
   check "$TIDEMARK_PYTHON" tests/bench/growth_bench.py
   deploy/install.sh browser && check tests/bench/ui_bench.py
   check run_e2e bench

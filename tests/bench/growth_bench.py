@@ -130,8 +130,8 @@ def bookies(count):
         )
 
 
-def history(count):
-    """Only Prometheus knows that the subscriptions were last used nine hours ago."""
+def topics_with_history_in_prometheus(count):
+    """Only a Prometheus in the current folder knows that the subscriptions were last used nine hours ago."""
     now, hour = int(time.time()), 3600
     topics = [Topic(f"orders-{i}", Subscription("gone", backlog=120)) for i in range(count)]
     values = dict.fromkeys(["consumers_count", "last_consumed_timestamp", "last_mark_delete_advanced_timestamp"], 0)
@@ -151,6 +151,11 @@ def history(count):
     for topic in topics:
         topic.subscriptions[0].extra_stats = {clock: 0 for clock in FIXED_TIMES if clock.startswith("last")}
         topic.subscriptions[0].extra_cursor = {"lastLedgerSwitchTimestamp": iso(now - 300), "state": "NoLedger"}
+    return topics
+
+
+def history(count):
+    topics = topics_with_history_in_prometheus(count)
     with IndexedBroker(topics) as broker, Prometheus(pathlib.Path.cwd(), []) as prometheus:
         prometheus.wait_for("vector(1)")
         settings = options({**RATES, "detect.abandoned_after": "5h", "restore.timeout": "100s"})
