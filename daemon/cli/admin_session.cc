@@ -58,7 +58,7 @@ Result<std::unique_ptr<AdminSession>> AdminSession::create(const config::Setting
   session->bookies_ = connection->bookies;
   session->request_timeout_ = settings.poll.request_timeout;
   auto poll = monitor::inventory_options_from_settings(settings, cluster, *connection);
-  poll.single_scan = true;  // A user is waiting, so the limits of a scan apply.
+  poll.is_awaited = true;  // A user is waiting, so the limits of a scan apply.
   const collect::RequestLimits limits{poll.stats_in_flight(), poll.topic_rate(SIZE_MAX), poll.metadata_rate(SIZE_MAX),
                                       poll.max_stats_in_flight()};
   session->configured_url_ = connection->seed;
