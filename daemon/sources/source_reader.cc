@@ -47,10 +47,10 @@ int rank_of(const Source& source) {
   return (source.is_named ? 0 : 2) + (source.kind == Source::Kind::kDaemon ? 0 : 1);
 }
 
-// A topic's history takes under a quarter of the memory that a scan charges for the topic. So the history of the topics
-// that a scan can hold fits, and there is room for a daemon's compressed answer and for the scan itself.
+// A scan that starts from a history peaks at about three times the history's memory. A command's budget is about twice
+// memory.max_bytes, so this is a third of that limit.
 std::size_t max_history_bytes(const config::Settings& settings) {
-  return inventory::MemoryBudget::for_command(settings.memory.max_bytes).max_topic_bytes() / 4;
+  return inventory::MemoryBudget::for_command(settings.memory.max_bytes).max_topic_bytes() / 6;
 }
 
 }  // namespace

@@ -163,9 +163,9 @@ def test_state_that_does_not_fit_is_kept_aside_and_reported(tmp_path):
 
 @pytest.mark.parametrize("source", ["--state", "--daemon"])
 def test_scan_refuses_a_history_that_does_not_fit(tmp_path, source):
-    """Long names make the history of 1,000 topics larger than the 8 MB that a limit of 41 MiB leaves for it."""
+    """Long names make the history of 600 topics larger than the 5 MB that a limit of 41 MiB leaves for it."""
     names = [f"{i}-{'x' * 1000}" for i in range(10)]
-    topics = [Topic(f"orders-{i}", *(Subscription(name, consumers=1) for name in names)) for i in range(1000)]
+    topics = [Topic(f"orders-{i}", *(Subscription(name, consumers=1) for name in names)) for i in range(600)]
     with (
         Broker(topics) as broker,
         Daemon(broker.url, state__path=str(tmp_path), poll__interval="1h") as daemon,
