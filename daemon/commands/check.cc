@@ -6,6 +6,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <iostream>
+#include <iterator>
 #include <map>
 #include <memory>
 #include <optional>
@@ -16,13 +17,13 @@
 #include "base/units.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/run_blocking.h"
+#include "daemon/commands/check_report.h"
 #include "daemon/commands/commands.h"
 #include "daemon/commands/unmatched_selectors.h"
 #include "daemon/server/web_config_watcher.h"
 #include "monitor/access_text.h"
 #include "monitor/cluster_monitor.h"
 #include "monitor/from_settings.h"
-#include "report/text/display_text.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -113,7 +114,7 @@ class EndpointObserver final : public collect::Observer {
 
 // Returns why an endpoint failed the check. `problem` is the poll's error message for that endpoint, or empty.
 std::string describe_failure(const EndpointObserver::Responses& responses, const std::string& problem) {
-  if (!responses.error.empty()) return report::escape_unprintable(responses.error);
+  if (!responses.error.empty()) return responses.error;
   if (!responses.status) return problem.empty() ? responses.network_error : problem;
   if (responses.denials > 0 && responses.status == 200) {
     return fmt::format("{}: access to some resources was denied ({})", responses.denial_status,
@@ -135,79 +136,78 @@ std::string first_error_of_endpoint(Endpoint endpoint, const EndpointObserver& o
   return {};
 }
 
-void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, const collect::Problems& problems,
-                    int& failures) {
+using ItemKind = CheckItem::Kind;
+using ItemStatus = CheckItem::Status;
+
+CheckItem check_endpoint(const EndpointInfo& info, const EndpointObserver& observer,
+                         const collect::Problems& problems) {
   const auto* responses = observer.find(info.endpoint);
-  if (responses == nullptr) {
-    std::cout << fmt::format("  -     {:<30} not tested; the check sent no request to this endpoint\n", info.title);
-    return;
-  }
+  if (responses == nullptr)
+    return {ItemKind::kEndpoint, ItemStatus::kSkipped, info.title,
+            "not tested; the check sent no request to this endpoint"};
   const auto problem = first_error_of_endpoint(info.endpoint, observer, problems);
-  if (responses->succeeded() && responses->denials == 0 && problem.empty()) {
-    std::cout << fmt::format("  ok    {}\n", info.title);
-    return;
-  }
-  ++failures;
+  if (responses->succeeded() && responses->denials == 0 && problem.empty())
+    return {ItemKind::kEndpoint, ItemStatus::kOk, info.title};
   const char* extent = responses->status == 200 ? " (only for the resources whose request failed)" : "";
-  std::cout << fmt::format("  FAIL  {:<30} {}\n        impact: {}{}\n", info.title,
-                           describe_failure(*responses, problem), info.impact, extent);
+  return {ItemKind::kEndpoint, ItemStatus::kFailed, info.title, describe_failure(*responses, problem),
+          std::string(info.impact) + extent};
 }
 
-// Prints the first denied request, whose error names the cause and the fix.
-void print_first_denial(const monitor::PollResult& result, const EndpointObserver& observer) {
+std::string first_denial(const monitor::PollResult& result, const EndpointObserver& observer) {
   for (const auto& info : kEndpoints) {
-    const auto problem = first_error_of_endpoint(info.endpoint, observer, result.problems);
-    if (observer.responses_or_empty(info.endpoint).denials == 0 || problem.empty()) continue;
-    std::cout << "  first denial: " << problem << "\n";
-    return;
+    std::string problem = first_error_of_endpoint(info.endpoint, observer, result.problems);
+    if (observer.responses_or_empty(info.endpoint).denials > 0 && !problem.empty()) return problem;
   }
+  return {};
 }
 
-void print_prometheus_check(const monitor::ClusterMonitor& monitor, const monitor::PollResult& result, int& failures) {
+void check_prometheus(const monitor::ClusterMonitor& monitor, const monitor::PollResult& result,
+                      std::vector<CheckItem>& items) {
   if (const auto problem = result.problems.find(monitor::kPrometheusHistoryProblem); problem != result.problems.end()) {
-    ++failures;
-    std::cout << fmt::format("  FAIL  {:<30} {}\n        impact: inactivity and trends are not read from Prometheus\n",
-                             "Prometheus history", problem->second);
+    items.push_back({ItemKind::kPrometheus, ItemStatus::kFailed, "Prometheus history", problem->second,
+                     "inactivity and trends are not read from Prometheus"});
   } else if (const auto cursors = monitor.cursor_count_in_prometheus()) {
-    std::cout << fmt::format("  ok    Tidemark's own metrics in Prometheus: {}\n", counted(*cursors, "cursor"));
-    const auto labels = monitor.broker_metric_labels();
-    std::cout << (labels.empty() ? "  -     Prometheus has no broker metrics for this cluster\n"
-                                 : fmt::format("  ok    broker metrics in Prometheus: {{{}}}\n", labels));
+    items.push_back(
+        {ItemKind::kPrometheus, ItemStatus::kOk, "Tidemark's own metrics in Prometheus", counted(*cursors, "cursor")});
+    if (const auto labels = monitor.broker_metric_labels(); labels.empty()) {
+      items.push_back(
+          {ItemKind::kPrometheus, ItemStatus::kSkipped, "", "Prometheus has no broker metrics for this cluster"});
+    } else {
+      items.push_back(
+          {ItemKind::kPrometheus, ItemStatus::kOk, "broker metrics in Prometheus", fmt::format("{{{}}}", labels)});
+    }
   }
 }
 
-void print_bookies(const config::Cluster& cluster, const monitor::PollResult& result, int& failures) {
-  if (result.snapshot->is_standalone) std::cout << "  -     bookies: Pulsar standalone reports no disk usage\n";
+void check_bookies(const config::Cluster& cluster, const monitor::PollResult& result, std::vector<CheckItem>& items) {
+  if (result.snapshot->is_standalone)
+    items.push_back({ItemKind::kBookie, ItemStatus::kSkipped, "", "bookies: Pulsar standalone reports no disk usage"});
   for (const auto& bookie : result.snapshot->bookies) {
-    const auto problem = report::escape_unprintable(bookie.problem);
     if (bookie.reachable) {
-      std::cout << fmt::format("  ok    bookie {}: metrics readable\n", bookie.name);
+      items.push_back({ItemKind::kBookie, ItemStatus::kOk, bookie.name, "metrics readable"});
     } else if (bookie.down || !cluster.bookies.urls.empty()) {
-      ++failures;
-      std::cout << fmt::format("  FAIL  bookie {}: {}\n", bookie.name, problem);
+      items.push_back({ItemKind::kBookie, ItemStatus::kFailed, bookie.name, bookie.problem});
     } else {
-      std::cout << fmt::format(
-          "  -     bookie {}: {}; set bookies.urls or bookies.metrics_port if its HTTP port is elsewhere\n",
-          bookie.name, problem);
+      items.push_back({ItemKind::kBookie, ItemStatus::kSkipped, bookie.name,
+                       bookie.problem + "; set bookies.urls or bookies.metrics_port if its HTTP port is elsewhere"});
     }
   }
   const auto problem = result.problems.find(monitor::kUnmonitoredBookiesProblem);
   if (problem == result.problems.end()) return;
   const bool is_misconfigured = result.snapshot->omitted_bookies > 0;
-  if (is_misconfigured) ++failures;
-  std::cout << fmt::format("  {:<6}{}\n", is_misconfigured ? "FAIL" : "-", problem->second);
+  items.push_back(
+      {ItemKind::kBookie, is_misconfigured ? ItemStatus::kFailed : ItemStatus::kSkipped, "", problem->second});
 }
 
-// Prints and counts a failure if the cluster has an outage, or too few writable bookies to create ledgers.
-void print_outage(const monitor::PollResult& result, int& failures) {
+// Adds a failure if the cluster has an outage, or too few writable bookies to create ledgers.
+void check_for_outage(const monitor::PollResult& result, std::vector<CheckItem>& items) {
   const auto& evaluation = *result.evaluation;
   const auto shortage =
       std::ranges::find(evaluation.findings, model::RuleId::kWritableBookiesLow, &model::Finding::rule);
   const bool is_critical = shortage != evaluation.findings.end() && shortage->severity == model::Severity::kCritical;
   if (!is_critical && !evaluation.outage) return;
-  ++failures;
-  std::cout << "  FAIL  critical: "
-            << report::escape_unprintable(is_critical ? shortage->summary : evaluation.outage->cause) << "\n";
+  items.push_back(
+      {ItemKind::kOutage, ItemStatus::kFailed, "", is_critical ? shortage->summary : evaluation.outage->cause});
 }
 
 // The monitor and event loop used to check one cluster.
@@ -238,8 +238,9 @@ Result<std::unique_ptr<ClusterCheck>> create_cluster_check(const config::Setting
   return check;
 }
 
-// Prints the results for one cluster and returns its exit status, or kCancelled if the user interrupts the poll.
-Result<int> check_cluster(const config::Settings& settings, const config::Cluster& cluster, ClusterCheck& check) {
+// Returns kCancelled if the user interrupts the poll.
+Result<ClusterCheckReport> check_cluster(const config::Settings& settings, const config::Cluster& cluster,
+                                         ClusterCheck& check) {
   auto* running = check.monitor.get();
   bool interrupted = false;
   const auto result = run_blocking(check.io, running->poll(SystemClock{}.now()), [&] {
@@ -247,21 +248,19 @@ Result<int> check_cluster(const config::Settings& settings, const config::Cluste
     running->stop();
   });
   if (interrupted) return Error{Errc::kCancelled, "check interrupted"};
-  std::cout << cluster.url;
-  if (const auto& version = result.snapshot->version; !version.empty())
-    std::cout << " is cluster " << result.snapshot->cluster << ", Pulsar " << version;
-  std::cout << "\n";
+  ClusterCheckReport report;
+  report.url = cluster.url;
+  report.version = result.snapshot->version;
   const auto& state = running->inventory().state();
   if (result.any_broker_responded()) {
-    std::cout << "  access mode: " << monitor::describe_access(state) << "\n";
-    for (const auto& limit : monitor::list_unavailable_data(state)) std::cout << "  cannot see: " << limit << "\n";
-    for (const auto& gap : result.snapshot->missing_data_notes)
-      std::cout << "  " << report::escape_unprintable(gap) << "\n";
-    if (const auto& note = result.snapshot->selection_note; !note.empty())
-      std::cout << "  " << report::escape_unprintable(note) << "\n";
-    if (const auto warning = monitor::version_warning(result.snapshot->version)) std::cout << "  " << *warning << "\n";
+    report.access_mode = inventory::name_of(state.access.mode());
+    report.access_description = monitor::describe_access(state);
+    for (const auto& limit : monitor::list_unavailable_data(state)) report.cannot_see.emplace_back(limit);
+    for (const auto& gap : result.snapshot->missing_data_notes) report.notes.emplace_back(gap);
+    if (const auto& note = result.snapshot->selection_note; !note.empty()) report.notes.push_back(note);
+    if (const auto warning = monitor::version_warning(result.snapshot->version)) report.notes.push_back(*warning);
   }
-  int failures = 0;
+  if (!report.version.empty()) report.cluster = result.snapshot->cluster;
   // List the endpoints only if a request succeeded. Otherwise all failures share one cause, such as a wrong CA, which
   // is printed with the broker below.
   const bool lists_endpoints = check.observer.any_succeeded();
@@ -272,46 +271,45 @@ Result<int> check_cluster(const config::Settings& settings, const config::Cluste
         equals_any(info.endpoint, {Endpoint::kScalableTopics, Endpoint::kSegmentLayout, Endpoint::kSegmentStats});
     if (optional && (responses == nullptr || responses->status == 404)) continue;
     if (lists_endpoints && !state.access.is_failure_expected(info.endpoint))
-      print_endpoint(info, check.observer, result.problems, failures);
+      report.items.push_back(check_endpoint(info, check.observer, result.problems));
   }
   for (const auto& broker : result.snapshot->brokers) {
-    if (broker.partial) ++failures;
-    if (state.access.is_per_topic() && broker.reachable) continue;
-    std::cout << fmt::format("  {}  broker {}: {}\n", broker.partial ? "FAIL" : "ok  ", broker.name,
-                             broker.problem.empty() ? counted(broker.topics, "topic") + " loaded"
-                                                    : report::escape_unprintable(broker.problem));
+    if (state.access.is_per_topic() && broker.reachable && !broker.partial) continue;
+    report.items.push_back({ItemKind::kBroker, broker.partial ? ItemStatus::kFailed : ItemStatus::kOk, broker.name,
+                            broker.problem.empty() ? counted(broker.topics, "topic") + " loaded" : broker.problem});
   }
-  print_bookies(cluster, result, failures);
-  print_outage(result, failures);
-  print_prometheus_check(*running, result, failures);
+  check_bookies(cluster, result, report.items);
+  check_for_outage(result, report.items);
+  check_prometheus(*running, result, report.items);
   if (lists_endpoints) {
-    print_first_denial(result, check.observer);
-    for (const std::string& warning :
-         unmatched_selector_warnings(settings, cluster.name, *result.snapshot, *result.evaluation))
-      std::cout << "  warning: " << report::escape_unprintable(warning) << "\n";
-    for (const std::string& warning : model::keep_warnings(*result.snapshot))
-      std::cout << "  warning: " << report::escape_unprintable(warning) << "\n";
+    report.first_denial = first_denial(result, check.observer);
+    report.warnings = unmatched_selector_warnings(settings, cluster.name, *result.snapshot, *result.evaluation);
+    std::ranges::move(model::keep_warnings(*result.snapshot), std::back_inserter(report.warnings));
   }
-  std::cout << std::flush;
-  if (!check.observer.any_responded()) return kUnreachable;
-  return failures > 0 || !lists_endpoints ? kFindings : kClean;
+  const bool has_failure = std::ranges::count(report.items, ItemStatus::kFailed, &CheckItem::status) > 0;
+  report.exit_status = has_failure || !lists_endpoints ? kFindings : kClean;
+  if (!check.observer.any_responded()) report.exit_status = kUnreachable;
+  return report;
 }
 
 // Validates the configuration without a request, and without opening the files that it names.
-int check_offline(ConfigArguments arguments) {
+int check_offline(ConfigArguments arguments, bool is_json) {
   arguments.is_for_other_host = true;
   const Result<config::Settings> settings = load_settings(arguments);
   if (!settings) return fail(settings.error());
   const auto patterns = detector::Patterns::compile(monitor::thresholds_from_settings(*settings));
   if (!patterns) return fail(patterns.error());
-  std::cout << "configuration ok; the cluster and the files that the configuration names were not checked\n";
+  std::cout << (is_json ? check_reports_json({})
+                        : "configuration ok; the cluster and the files that the configuration names were not checked")
+            << "\n";
   return kClean;
 }
 
 }  // namespace
 
 int run(const CheckArguments& arguments) {
-  if (arguments.offline) return check_offline(with_default_config(arguments.common));
+  const bool is_json = arguments.format == "json";
+  if (arguments.offline) return check_offline(with_default_config(arguments.common), is_json);
   auto settings = load_settings(with_default_config(arguments.common));
   if (!settings) return fail(settings.error());
   if (const auto& path = settings->web.config_file; !path.empty()) {
@@ -323,13 +321,17 @@ int run(const CheckArguments& arguments) {
     if (!check) return fail(check.error());
     checks.push_back(std::move(*check));
   }
-  std::cout << "configuration ok\n";
+  if (!is_json) std::cout << "configuration ok\n";
+  std::vector<ClusterCheckReport> reports;
   int worst = kClean;
   for (std::size_t i = 0; i < checks.size(); ++i) {
-    const auto status = check_cluster(*settings, settings->clusters[i], *checks[i]);
-    if (!status) return fail(status.error());
-    worst = std::max(worst, *status);
+    Result<ClusterCheckReport> report = check_cluster(*settings, settings->clusters[i], *checks[i]);
+    if (!report) return fail(report.error());
+    if (!is_json) std::cout << check_report_text(*report) << std::flush;
+    worst = std::max(worst, report->exit_status);
+    reports.push_back(std::move(*report));
   }
+  if (is_json) std::cout << check_reports_json(reports) << "\n";
   return worst;
 }
 
