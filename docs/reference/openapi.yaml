@@ -1284,6 +1284,7 @@ components:
         last_consumer: {$ref: "#/components/schemas/LastConsumer"}
         silence: {type: [object, "null"], properties: {reason: {type: string}, until_ms: *integer}}
         protection: {$ref: "#/components/schemas/Protection"}
+        notice_due_ms: {type: [integer, "null"], description: From when a cleanup may remove the announced subscription. It is the same on all partitions.}
         since_ms: *integer
         created_ms: *integer
         age_seconds: {type: object, properties: {low: {type: [number, "null"]}, high: {type: [number, "null"]}}}

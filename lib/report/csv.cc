@@ -7,6 +7,7 @@
 #include "base/text/escape.h"
 #include "detector/cursor/verdict.h"
 #include "model/consumer_identity.h"
+#include "report/notice.h"
 
 namespace tidemark::report {
 namespace {
@@ -20,7 +21,7 @@ constexpr std::string_view kHeader =
     "topic_reclaimable_bytes,reclaimable_shared_with_count,hole_first_ledger_id,hole_first_entry_id,hole_entries,"
     "hole_holder,stale,summary,silence,silence_until_ms,pinned_bookie_bytes,pinned_offloaded_bytes,"
     "reclaimable_bookie_bytes,reclaimable_offloaded_bytes,topic_reclaimable_bookie_bytes,"
-    "topic_reclaimable_offloaded_bytes,protection,age_confirmed,backlog_age_seconds,measured_ms";
+    "topic_reclaimable_offloaded_bytes,protection,age_confirmed,backlog_age_seconds,measured_ms,notice_due_ms";
 
 // Appends comma-separated fields to a string. Use text() for untrusted values; raw() does not escape.
 class Row {
@@ -53,7 +54,7 @@ class Row {
   bool first_ = true;
 };
 
-void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor) {
+void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor, OptionalTime notice_due_ms) {
   const auto& hole = cursor.hole;
   Row row(out);
   row.time(at).text(cursor.topic).text(cursor.cursor).raw(model::name_of(cursor.kind));
@@ -78,7 +79,7 @@ void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor) 
   row.bookie_and_offloaded(results::split_storage(cursor.reclaimable_bytes, offloaded.reclaimable));
   row.bookie_and_offloaded(results::split_storage(cursor.topic_reclaimable_bytes, offloaded.topic_reclaimable));
   row.raw(descriptor_of(cursor.protection).name).raw(cursor.age.confirmed_since_ms ? "false" : "true");
-  row.seconds(cursor.backlog_age_ms).time(cursor.measured_ms);
+  row.seconds(cursor.backlog_age_ms).time(cursor.measured_ms).time(notice_due_ms);
   out += kLineEnd;
 }
 
@@ -102,8 +103,9 @@ std::string csv_header() { return std::string(kHeader).append(kLineEnd); }
 
 void write_csv_rows(std::ostream& out, const results::Evaluation& evaluation) {
   results::CursorReader cursors(evaluation);
+  NoticeDates notices(evaluation);
   for (std::string line; const auto* cursor = cursors.next(); line.clear()) {
-    write_row(line, evaluation.at_ms, *cursor);
+    write_row(line, evaluation.at_ms, *cursor, notices.of(*cursor));
     out << line;
   }
 }

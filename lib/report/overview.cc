@@ -14,8 +14,10 @@
 #include "advice/cursor_remedies.h"
 #include "advice/headline.h"
 #include "base/text/abbreviated_list.h"
+#include "base/tokens.h"
 #include "base/units.h"
 #include "detector/cursor/verdict.h"
+#include "detector/naming/silences.h"
 #include "detector/storage/backlog_causes.h"
 #include "model/consumer_identity.h"
 #include "plan/removable.h"
@@ -49,9 +51,26 @@ std::string state_counts_text(const results::StateCounts& counts) {
   return text;
 }
 
+// True if the columns have everything that the summary of the subscription's state says.
+bool row_shows_state(const results::Subscription& subscription) {
+  const bool has_size = subscription.pinned_bytes || known_pinned_bytes(subscription) > 0;
+  return is_consumerless(subscription.state) && subscription.symptom == model::Symptom::kNone && has_size;
+}
+
+// Returns the sentences that the summary of a finding has about a protection or a silence.
+std::string protection_and_silence_text(const results::Subscription& subscription) {
+  model::Finding finding;
+  detector::apply_protection(finding, subscription.protection);
+  if (const auto silence = muting_silence(subscription)) detector::apply_silence(finding, *silence);
+  return std::string(trimmed(finding.summary));
+}
+
 std::vector<std::string> subscription_notes(const results::Subscription& subscription, TimeMs now) {
   constexpr Duration kMinSizeAgeToMention = std::chrono::minutes{2};
   std::vector<std::string> details;
+  if (const std::int64_t offloaded = offloaded_or_zero(subscription).pinned;
+      offloaded > 0 && row_shows_state(subscription))
+    details.push_back("pins " + bytes_text(known_pinned_bytes(subscription), offloaded));
   if (subscription.drain == model::Drain::kTtl) details.emplace_back("only message TTL advances the cursor");
   if (subscription.drain == model::Drain::kEviction)
     details.emplace_back("only backlog quota eviction advances the cursor");
@@ -66,7 +85,7 @@ std::vector<std::string> subscription_notes(const results::Subscription& subscri
                       formats::abbreviated_list(tied_with(subscription), {.max_shown = kMaxNamesInSummary,
                                                                           .total = subscription.tie->count - 1}));
   }
-  if (const auto& partitions = subscription.partitions; partitions.count > 1) {
+  if (const auto& partitions = subscription.partitions; partitions.count_in_worst_state < partitions.count) {
     details.push_back(fmt::format("{} on {} of {} partitions", model::name_of(last_known_state(subscription)),
                                   partitions.count_in_worst_state, partitions.count));
   }
@@ -74,9 +93,8 @@ std::vector<std::string> subscription_notes(const results::Subscription& subscri
     details.push_back(fmt::format("sizes measured {} ago", coarse_duration(age)));
   if (is_held_by_consumer(subscription))
     details.push_back("held by " + advice::consumer_identity_text(*subscription.holder));
-  if (subscription.owner) {
-    details.push_back("owner " + *subscription.owner);
-  } else if (const auto& consumer = subscription.last_consumer; consumer && subscription.consumers <= 0) {
+  if (const auto& consumer = subscription.last_consumer;
+      consumer && !subscription.owner && subscription.consumers <= 0) {
     details.push_back("last " + advice::consumer_identity_text(*consumer));
   }
   return details;
@@ -158,6 +176,13 @@ std::string age_text(const results::Group& group) {
   return ">= " + coarse_duration(*group.min_age);
 }
 
+std::string one_unit_text(Duration length) {
+  using namespace std::chrono;
+  if (length < hours{2}) return counted(floor<minutes>(length).count(), "minute");
+  if (length < days{2}) return counted(floor<hours>(length).count(), "hour");
+  return counted(floor<days>(length).count(), "day");
+}
+
 std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded) {
   return bytes ? format_stored_bytes(*bytes, offloaded) : "-";
 }
@@ -189,10 +214,10 @@ std::string coverage_text(const results::Evaluation& evaluation) {
              : fmt::format("{} ({}).", text, formats::abbreviated_list(names, {.max_shown = kMaxNamesInSummary}));
 }
 
-std::string reason_text(const results::Subscription& subscription, TimeMs now) {
-  const std::string summary = detector::make_state_finding(subscription).summary;
-  const std::vector<std::string> notes = subscription_notes(subscription, now);
-  return notes.empty() ? summary : fmt::format("{} Details: {}.", summary, fmt::join(notes, "; "));
+std::vector<std::string> row_notes(const results::Subscription& subscription, TimeMs now) {
+  return {row_shows_state(subscription) ? protection_and_silence_text(subscription)
+                                        : detector::make_state_finding(subscription).summary,
+          fmt::to_string(fmt::join(subscription_notes(subscription, now), "; "))};
 }
 
 std::string largest_topics_text(const results::Group& group) {
@@ -215,7 +240,6 @@ std::string members_text(const results::Group& group) {
     text += "; reclaimable " + bytes_text(sizes.reclaimable_bytes, sizes.offloaded.reclaimable);
   if (group.silenced > 0) text += fmt::format("; {} silenced", group.silenced);
   if (group.protected_members > 0) text += fmt::format("; {} protected", group.protected_members);
-  if (const std::string owner = group.common_owner(); !owner.empty()) text += "; owner " + owner;
   return text;
 }
 

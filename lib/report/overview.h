@@ -26,6 +26,9 @@ std::string age_text(const model::CursorVerdict& verdict, TimeMs now);
 // Formats the time for which all members in the group's state have been inactive, such as ">= 8d".
 std::string age_text(const results::Group& group);
 
+// Formats a length in one unit, such as "9 days". It is rounded down, so it suits a lower bound.
+std::string one_unit_text(Duration length);
+
 // Formats a size, and the `offloaded` part of it that is in tiered storage. Returns "-" for an unknown size.
 std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded = 0);
 
@@ -50,13 +53,13 @@ inline bool is_held_by_consumer(const model::CursorVerdict& cursor) {
   return cursor.holder && (cursor.state == model::State::kAckHole || cursor.state == model::State::kUnackedBlocked);
 }
 
-// Explains the state of a subscription that has a finding, followed by details such as "owner team-a".
-std::string reason_text(const results::Subscription& subscription, TimeMs now);
+// Returns the paragraphs that add to a subscription's row in the full table. Some may be empty.
+std::vector<std::string> row_notes(const results::Subscription& subscription, TimeMs now);
 
 // Names the group's largest topics and what it pins there, as in "Topics: paid (14.9 MB), packed (14.6 MB) and 8 more."
 std::string largest_topics_text(const results::Group& group);
 
-// Describes the members of a group, such as "140 abandoned, 3 idle on 12 topics; 2 silenced; owner team-a".
+// Describes the members of a group, such as "140 abandoned, 3 idle on 12 topics; 2 silenced".
 std::string members_text(const results::Group& group);
 
 }  // namespace tidemark::report

@@ -14,6 +14,7 @@
 #include "base/units.h"
 #include "detector/naming/naming.h"
 #include "plan/group_text.h"
+#include "report/notice.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
 #include "report/text/table_layout.h"
@@ -56,7 +57,7 @@ TableRow full_row(const results::Group& group, TimeMs now) {
   TableRow row{state_text(worst), group.severity, {}, value_cells(group, now), {}};
   if (group.members.total() == 1) {
     row.names = {short_topic_name(worst.partitions.count == 1 ? worst.topic : results::topic_of(worst))};
-    row.notes = {reason_text(worst, now)};
+    row.notes = row_notes(worst, now);
   } else {
     row.names = {place_text(group)};
     row.notes = {members_text(group)};
@@ -64,6 +65,7 @@ TableRow full_row(const results::Group& group, TimeMs now) {
   }
   row.names.emplace(row.names.begin(), group.name());
   if (group.overlap) row.notes.push_back(plan::overlap_text(*group.overlap));
+  row.notes.push_back(notice_sentence(group));
   return row;
 }
 
@@ -72,20 +74,15 @@ bool frees_half_of_pinned_bytes(const results::Group& group) {
   return group.frees_bytes() >= group.pinned.pinned_bytes.value_or(0) / 2;
 }
 
-// Formats a backlog's age in one unit, such as "9 days". It is a lower bound, so it is rounded down.
 std::string rounded_age_text(const results::Group& group) {
-  using namespace std::chrono;
   const Duration age{group.backlog_age_ms.value_or(0)};
-  if (age < minutes{1}) return "-";
+  if (age < std::chrono::minutes{1}) return "-";
   // If the broker could not be read, the backlog age is only an estimate, because the stored position can be hours old.
-  const std::string prefix = is_unverified(group.worst) ? "~ " : "";
-  if (age < hours{2}) return prefix + counted(floor<minutes>(age).count(), "minute");
-  if (age < days{2}) return prefix + counted(floor<hours>(age).count(), "hour");
-  return prefix + counted(floor<days>(age).count(), "day");
+  return (is_unverified(group.worst) ? "~ " : "") + one_unit_text(age);
 }
 
-// Returns the compact row that is shown without --all. It has notes only if the size alone would mislead, or to name
-// the consumer that blocks the cursor.
+// Returns the compact row that is shown without --all. It has notes only if the size alone would mislead, to name the
+// consumer that blocks the cursor, or for a notice.
 TableRow short_row(const results::Group& group) {
   const results::Subscription& worst = group.worst;
   TableRow row;
@@ -108,6 +105,7 @@ TableRow short_row(const results::Group& group) {
   const std::int64_t offloaded = std::max(group.pinned.offloaded.pinned, offloaded_or_zero(worst).pinned);
   if (offloaded > 0) row.notes.push_back("pins " + bytes_text(group.pinned.pinned_bytes, offloaded));
   if (group.overlap && !frees_half_of_pinned_bytes(group)) row.notes.push_back(plan::overlap_text(*group.overlap));
+  row.notes.push_back(notice_sentence(group));
   return row;
 }
 
@@ -119,6 +117,20 @@ bool is_idle_job(const results::Group& group) {
 
 std::int64_t displayed_bytes(const results::Group& group) {
   return group.pinned.pinned_bytes.value_or(group.rank_bytes);
+}
+
+// Counts the notices of all groups, because a shortened table can hide them.
+std::string all_notices_text(const std::vector<results::Group>& groups) {
+  std::size_t announced = 0;
+  OptionalTime first_due_ms;
+  for (const results::Group& group : groups) {
+    announced += group.announced;
+    first_due_ms = earlier_of(first_due_ms, group.notice_due_ms);
+  }
+  if (!first_due_ms) return {};
+  return fmt::format(" In all, {} announced for removal, {}from {}.",
+                     counted(announced, "subscription is", "subscriptions are"), announced > 1 ? "the first " : "",
+                     utc_minute_text(*first_due_ms));
 }
 
 // Returns the rows of a shortened table: the largest groups, one for each kind of warning, and one for each name that
@@ -159,17 +171,20 @@ std::string subscriptions_section(const advice::Situation& situation, const advi
   if (groups.empty()) return text;
 
   TableHeader header{"STATE", {"SUBSCRIPTION", "TOPIC"}, {"OWNER", "BACKLOG AGE", "PINNED"}, {"OWNER"}};
+  const std::string notices = all_notices_text(groups);
   std::vector<TableRow> rows;
   if (options.all) {
     header.values = {"OWNER", "INACTIVE FOR", "BACKLOG", "BACKLOG AGE", "PER DAY", "PINNED", "RECLAIMABLE"};
     header.optional = {"BACKLOG", "PER DAY", "INACTIVE FOR", "OWNER"};
+    header.moved_below = {"INACTIVE FOR", "OWNER"};
     for (const results::Group& group : groups) rows.push_back(full_row(group, evaluation.at_ms));
   } else {
     rows = main_rows(std::move(groups), advice);
   }
   const std::size_t hidden = group_count - rows.size();
   text += render_table(header, std::move(rows), options.width, options.color);
-  if (hidden > 0) text += format_paragraph(fmt::format("Use --all for {}.", counted(hidden, "more row")), options);
+  if (hidden > 0)
+    text += format_paragraph(fmt::format("Use --all for {}.{}", counted(hidden, "more row"), notices), options);
   const std::string note = advice::abandonment_note(evaluation);
   if (!note.empty()) text += format_paragraph(note, options);
   return text;

@@ -87,15 +87,21 @@ std::string color_first_cell(std::string line, std::size_t head_bytes, model::Se
   return line.insert(0, color_of(severity));
 }
 
-// Removes columns whose titles are in `optional`: first the empty ones, then others until the table fits in `width`.
-// rows[0] must be the header.
-void omit_optional_columns(std::vector<TableRow>& rows, const std::vector<std::string>& optional, std::size_t width) {
+// Removes the optional columns: first the empty ones, then others until the table fits in `width`. rows[0] must be the
+// header.
+void omit_optional_columns(std::vector<TableRow>& rows, const TableHeader& header, std::size_t width) {
   const auto omit_if = [&](auto is_dispensable) {
-    for (const auto& title : optional) {
+    for (const auto& title : header.optional) {
       const auto& titles = rows.front().values;
       const auto index = std::ranges::find(titles, title) - titles.begin();
       if (index == std::ssize(titles) || !is_dispensable(static_cast<std::size_t>(index))) continue;
-      for (auto& row : rows) row.values.erase(row.values.begin() + index);
+      const bool is_moved = std::ranges::count(header.moved_below, title) > 0;
+      for (auto& row : rows) {
+        const auto cell = row.values.begin() + index;
+        const bool has_value = &row != &rows.front() && !cell->empty() && *cell != "-";
+        if (is_moved && has_value) row.notes.insert(row.notes.begin(), title + ": " + *cell);
+        row.values.erase(cell);
+      }
     }
   };
   omit_if([&](std::size_t index) {
@@ -113,7 +119,7 @@ void omit_optional_columns(std::vector<TableRow>& rows, const std::vector<std::s
 std::string render_table(const TableHeader& header, std::vector<TableRow> rows, std::size_t width, bool color) {
   rows.insert(rows.begin(), TableRow{header.head, model::Severity::kInfo, header.names, header.values, {}});
   for (auto& row : rows) escape_row_cells(row);
-  omit_optional_columns(rows, header.optional, width);
+  omit_optional_columns(rows, header, width);
   auto widths = measure_column_widths(rows);
   const auto fixed = widths.head + total_width_with_gaps(widths.values);
   const bool in_one_line = width == 0 || fixed + total_width_with_gaps(widths.names) <= width ||

@@ -28,6 +28,8 @@ struct TableHeader {
   std::vector<std::string> values;
   // Titles of the value columns that may be dropped if the table is too wide, least important first.
   std::vector<std::string> optional = {};
+  // Those of `optional` whose cells are then printed below their rows.
+  std::vector<std::string> moved_below = {};
 };
 
 // Renders a table at most `width` characters wide, where 0 means unlimited. Each row needs as many cells as the header.

@@ -85,9 +85,9 @@ class Annotations(unittest.TestCase):
         table = self.scan(annotations())
         self.assertEqual(table.code, 0, table)
         self.assertIn("abandoned (silenced)", table.out)
-        self.assertIn(
-            f"Silenced until {NEXT_YEAR}: read once a year. Details: owner team-audit",
+        self.assertRegex(
             " ".join(self.scan(annotations(), "--all").out.split()),
+            rf"\(silenced\) .*team-audit .*Silenced until {NEXT_YEAR}: read once a year\.",
         )
 
     def test_findings_are_warnings_without_a_silence(self):

@@ -289,9 +289,7 @@ def test_table_has_the_expected_counts_sizes_and_row_order(cluster, command):
         )
         for (topic, name), row in UNGROUPED.items()
     )
-    assert {pick(cells, 2, 1): pins(below) for cells, below in rows} == {
-        (topic.removeprefix("persistent://"), name): [size(row.pinned)] for (topic, name), row in UNGROUPED.items()
-    }
+    assert pins(subscriptions) == []
 
 
 @pytest.mark.parametrize("source", ["scan", "replay", "serve"])

@@ -76,6 +76,7 @@ def test_csv_matches_json(render):
             "protection",
             "age_confirmed",
             "measured_ms",
+            "notice_due_ms",
             *SPLIT_BYTES,
         ):
             assert row[name] == text(cursor[name]), (name, row[name], cursor[name])

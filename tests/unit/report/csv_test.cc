@@ -76,14 +76,14 @@ TEST_CASE("CSV has one CRLF-terminated row per cursor") {
         "777600,777601.5,observed,101,-1,107,3,0,42,42,1000,0,,2,100,15,5,'-consumer,false,"
         "\"5 unacknowledged entries hold back 90 acknowledged entries. Cursor has not advanced for 9d and pins "
         "1.0 kB (400 B on bookies, 600 B offloaded).\",\"kept, "
-        "by law\",1767225600000,400,600,0,0,,,,true,864000,\r\n");
+        "by law\",1767225600000,400,600,0,0,,,,true,864000,,\r\n");
   CHECK(csv_rows({}).empty());
   const auto header = csv_header();
   CHECK(header.starts_with("at_ms,topic,cursor,kind,state,"));
   CHECK(header.ends_with(
       ",stale,summary,silence,silence_until_ms,pinned_bookie_bytes,pinned_offloaded_bytes,"
       "reclaimable_bookie_bytes,reclaimable_offloaded_bytes,topic_reclaimable_bookie_bytes,"
-      "topic_reclaimable_offloaded_bytes,protection,age_confirmed,backlog_age_seconds,measured_ms\r\n"));
+      "topic_reclaimable_offloaded_bytes,protection,age_confirmed,backlog_age_seconds,measured_ms,notice_due_ms\r\n"));
   // Two of the row's commas are inside quoted fields.
   CHECK(std::ranges::count(header, ',') == std::ranges::count(last_row, ',') - 2);
 }

@@ -64,10 +64,10 @@ TEST_CASE("the table shows groups, subscriptions, other findings and coverage") 
     CHECK(contains(billing, cell));
   }
   CHECK(billing.ends_with(" -"));  // No plan lists a subscription that is in use on another partition.
-  CHECK(contains(text,
-                 "no consumer is connected to 1 of 2 partitions. Pins 5.0 kB. Details: abandoned on 1 of 2 partitions; "
-                 "owner payments."));
-  CHECK(contains(text, "Pins 800 B. Details: only message TTL advances the cursor."));
+  CHECK(contains(billing, " payments "));
+  CHECK(contains(text, "      abandoned on 1 of 2 partitions\n"));
+  CHECK(contains(text, "      only message TTL advances the cursor\n"));
+  CHECK_FALSE(contains(text, "Inactive for"));  // No sentence repeats the columns.
   CHECK(contains(line_with(text, {"nightly"}), "abandoned (last known)"));
   CHECK(contains(line_with(text, {"pulsar.repl.eu"}), ">= 9d"));
   std::size_t previous = 0;
@@ -101,9 +101,19 @@ TEST_CASE("a group shows an owner only if all members have the same owner") {
     cursor.owner = std::string("team-a");
     last = &cursor;
   }
-  CHECK(contains(table_of(report_samples::evaluation(cursors)), "3 abandoned, 1 unused on 2 topics; owner team-a"));
+  line_with(table_of(report_samples::evaluation(cursors)), {"worker-*", " team-a "});
   last->owner = std::string("team-b");
-  CHECK_FALSE(contains(table_of(report_samples::evaluation(cursors)), "owner team-a"));
+  CHECK_FALSE(contains(table_of(report_samples::evaluation(cursors)), " team-a "));
+}
+
+TEST_CASE("on a narrow terminal, the full table prints the owner and the inactive time below the row") {
+  auto cursor = report_samples::cursor("persistent://logistics/warehouse/shipments", "billing", State::kAbandoned);
+  cursor.owner = std::string("team-a");
+  TableOptions options;
+  options.all = true;
+  options.width = 80;
+  CHECK(contains(table_of(report_samples::evaluation_of({cursor}), options),
+                 "      OWNER: team-a\n      INACTIVE FOR: 9d\n"));
 }
 
 TEST_CASE("no line is wider than the terminal") {
