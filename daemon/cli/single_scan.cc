@@ -151,7 +151,10 @@ Result<monitor::PollResult> scan_once(ScanSources& sources, const inventory::Fil
   };
   if (!result.any_broker_responded()) return with_cause({Errc::kNetwork, unreachable_cluster_reason(result)});
   for (const auto& notice : monitor::access_notices(cluster_state)) print_note(notice);
-  if (auto error = empty_scan_error(cluster_state.options.filter, result)) return with_cause(*error);
+  if (auto error = empty_scan_error(cluster_state.options.filter, result)) {
+    const bool was_deleted = error->code() == Errc::kConfig && !result.evaluation->removed.empty();
+    if (!was_deleted || !scan.accepts_deleted_topic) return with_cause(*error);
+  }
   return result;
 }
 

@@ -22,6 +22,7 @@ struct ScanOptions {
   OnInterrupt on_interrupt = OnInterrupt::kFail;
   advice::Invocation invocation = {};  // supplies the arguments of the commands that findings suggest
   bool omits_state_details = false;    // see detector::EvaluateOptions
+  bool accepts_deleted_topic = false;  // a missing topic is no error if the history has its removed cursors
 };
 
 // Polls and evaluates a cluster once. Starts from the daemons' history, and shows progress if

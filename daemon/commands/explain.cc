@@ -2,7 +2,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <iostream>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -15,35 +17,34 @@
 #include "daemon/cli/selection_options.h"
 #include "daemon/cli/single_scan.h"
 #include "daemon/commands/commands.h"
+#include "daemon/commands/explain_output.h"
 #include "detector/naming/connected_members.h"
 #include "model/name_glob.h"
 #include "plan/removable.h"
 #include "report/explanation.h"
 #include "report/text/display_text.h"
-#include "report/text/table_layout.h"
 
 namespace tidemark::daemon {
 namespace {
 
-void print_explanation(model::State state, std::string_view scope, std::string_view name,
-                       const report::Explanation& explanation) {
-  const auto width = terminal_options().width;
-  const auto print_list = [&](const std::vector<std::string>& sentences) {
-    for (const auto& sentence : sentences)
-      std::cout << report::wrap_with_hanging_indent(report::escape_unprintable(sentence), width, "  ", 4);
-  };
-  const auto heading = fmt::format("{}: {} [{}]", model::name_of(state), scope, name);
-  std::cout << report::escape_unprintable(heading) << "\n"
-            << report::wrap(report::escape_unprintable(explanation.summary), width);
-  print_list(explanation.details);
-  const report::KeepCommands& keep = explanation.keep;
-  if (!keep.end.empty()) std::cout << "\n";
-  if (!keep.set.empty()) std::cout << "To keep it:\n  " << keep.set << "\n";
-  if (!keep.end.empty()) std::cout << "To end the keep:\n";
-  for (const std::string& command : keep.end) std::cout << "  " << command << "\n";
-  if (!explanation.remedy.empty()) std::cout << "\nNext steps:\n";
-  print_list(explanation.remedy);
-  for (const auto& command : explanation.commands) std::cout << "  " << command << "\n";
+// Returns the cursors on all partitions that match `filter` and `is_wanted`.
+std::vector<model::CursorVerdict> cursors_matching(const results::Evaluation& evaluation, results::Filter filter,
+                                                   const std::function<bool(const model::CursorVerdict&)>& is_wanted) {
+  std::vector<model::CursorVerdict> cursors;
+  for (results::CursorReader reader(evaluation, std::move(filter)); const auto* cursor = reader.next();) {
+    if (is_wanted(*cursor)) cursors.push_back(*cursor);
+  }
+  return cursors;
+}
+
+Explained explain_subscription(const advice::Situation& situation, const results::Subscription& subscription) {
+  const std::string scope(subscription.partitions.count > 1 ? results::topic_of(subscription) : subscription.topic);
+  return {.state = subscription.state,
+          .scope = scope,
+          .name = std::string(subscription.cursor),
+          .explanation = report::explain(situation, subscription),
+          .cursors = cursors_matching(situation.evaluation, {.topic = scope},
+                                      [&](const auto& cursor) { return cursor.cursor == subscription.cursor; })};
 }
 
 // Finds a subscription by its name, or else by the escaped form in which reports and suggested commands print it.
@@ -90,26 +91,63 @@ std::map<std::string, ConnectedGroup> connected_groups(const results::Evaluation
   return groups;
 }
 
-// Explains the groups that match `glob`. Returns false if there is none.
-bool explain_groups(const advice::Situation& situation, const std::string& glob) {
+std::vector<Explained> explain_groups(const advice::Situation& situation, const std::string& glob) {
   std::map<std::string, ConnectedGroup> in_use = connected_groups(situation.evaluation, glob);
   detector::ConnectedMembers connected(situation.evaluation);
-  bool is_first = true;
-  const auto print = [&](const results::Subscription& member, std::string_view name, const report::Explanation& text) {
-    if (!std::exchange(is_first, false)) std::cout << "\n";
-    print_explanation(member.state, model::namespace_of(member.topic), name, text);
+  std::vector<Explained> all;
+  const auto add = [&](const results::Subscription& member, std::string_view name, report::Explanation text) {
+    const std::string ns(model::namespace_of(member.topic));
+    all.push_back({Explained::Kind::kGroup, member.state, ns, std::string(name), std::move(text),
+                   cursors_matching(situation.evaluation, {.ns = ns},
+                                    [&](const auto& cursor) { return cursor.group == member.group; })});
   };
   for (const results::Group& group : matching_groups(situation, glob)) {
     const auto own = in_use.extract(group.worst.group);
     const std::optional<std::int64_t> count = own ? connected.count(own.key(), own.mapped().topics) : 0;
-    print(group.worst, group.name(), report::explain(situation, group, count));
+    add(group.worst, group.name(), report::explain(situation, group, count));
   }
   for (const auto& [name, group] : in_use) {
     const std::optional<std::int64_t> count = connected.count(name, group.topics);
     if (count && detector::naming_of(group.member) == detector::Naming::kNewEachStart)
-      print(group.member, name, report::explain_leaking_client(group.member, *count));
+      add(group.member, name, report::explain_leaking_client(group.member, *count));
   }
-  return !is_first;
+  return all;
+}
+
+// Explains the recently removed subscriptions that match `glob`, if there are any. `topic` is empty for a namespace.
+std::optional<Explained> explain_removed_matches(const results::Evaluation& evaluation, const std::string& ns,
+                                                 const std::string& topic, const std::string& glob) {
+  // The group of a removed subscription is not known, so only the fixed parts of a group's name can select it.
+  const std::string plain_glob = model::has_placeholder(glob) ? model::group_name_with_stars(glob) : glob;
+  if (plain_glob == "*" && glob != "*") return std::nullopt;
+  const results::Filter place{.ns = ns, .topic = topic};
+  std::vector<model::RemovedCursor> removed;
+  std::ranges::copy_if(evaluation.removed, std::back_inserter(removed), [&](const model::RemovedCursor& cursor) {
+    const bool has_name = report::escape_unprintable(cursor.cursor) == glob ||
+                          model::glob_matches(plain_glob, cursor.cursor, /*group=*/{});
+    return has_name && place.matches_topic(cursor.topic);
+  });
+  if (removed.empty()) return std::nullopt;
+  const model::RemovedCursor& last = *std::ranges::max_element(removed, {}, &model::RemovedCursor::removed_ms);
+  return Explained{.kind = Explained::Kind::kRemoved,
+                   .state = last.state,
+                   .scope = topic.empty() ? ns : topic,
+                   .name = glob,
+                   .explanation = report::explain_removed(removed, evaluation.at_ms),
+                   .removed_ms = last.removed_ms};
+}
+
+// Catches a cluster URL in the place of TOPIC or SUBSCRIPTION. A real subscription name can start with "http://", so
+// such a name is accepted if the cluster is given separately.
+Result<void> check_url_is_last(const ExplainArguments& arguments) {
+  constexpr std::string_view kUsageText =
+      "tidemark explain TOPIC SUBSCRIPTION URL, or tidemark explain TENANT/NAMESPACE PATTERN URL";
+  const auto is_url = [](std::string_view text) { return text.starts_with("http://") || text.starts_with("https://"); };
+  if (is_url(arguments.topic)) return Error{Errc::kConfig, fmt::format("the URL comes last: {}", kUsageText)};
+  const bool has_cluster = !arguments.common.url.empty() || !arguments.common.config.empty();
+  if (is_url(arguments.subscription) && !has_cluster)
+    return Error{Errc::kConfig, fmt::format("the subscription is missing: {}", kUsageText)};
+  return {};
 }
 
 // Returns the topic or namespace to scan. A subscription pattern such as "web-*" needs the whole namespace, because its
@@ -126,14 +164,7 @@ Result<model::Selection> place_to_explain(const ExplainArguments& arguments) {
 }  // namespace
 
 int run(const ExplainArguments& arguments) {
-  const auto is_url = [](std::string_view text) { return text.starts_with("http://") || text.starts_with("https://"); };
-  // Catch the mistake of passing the cluster URL as TOPIC or SUBSCRIPTION. A real subscription name can start with
-  // "http://", so accept such a name if the cluster is given separately.
-  const bool has_cluster = !arguments.common.url.empty() || !arguments.common.config.empty();
-  if (is_url(arguments.topic) || (is_url(arguments.subscription) && !has_cluster))
-    return fail(Error{Errc::kConfig,
-                      "the URL comes last: tidemark explain TOPIC SUBSCRIPTION URL, or tidemark explain "
-                      "TENANT/NAMESPACE PATTERN URL"});
+  if (const Result<void> checked = check_url_is_last(arguments); !checked) return fail(checked.error());
   const Result<ClusterSettings> settings = ClusterSettings::load(arguments.common);
   if (!settings) return fail(settings.error());
   const auto topic = model::full_topic_name(arguments.topic);
@@ -145,7 +176,7 @@ int run(const ExplainArguments& arguments) {
   const inventory::Filter places = inventory::Filter::covering(*place);
   Result<ScanSources> sources = ScanSources::find(*settings, places);
   if (!sources) return fail(sources.error());
-  auto result = scan_once(*sources, places);
+  auto result = scan_once(*sources, places, {.accepts_deleted_topic = true});
   if (!result) return fail(result.error());
   if (const auto note = partial_coverage_note(*sources, *result->evaluation)) print_note(*note);
   drop_bookie_problems(*result);
@@ -156,11 +187,15 @@ int run(const ExplainArguments& arguments) {
     found = find_by_real_or_printed_name(*result->evaluation, migrated, arguments.subscription);
   for (const auto& line : result->snapshot->missing_data_notes) print_note(line);
   const advice::Situation situation{*result->snapshot, *result->evaluation, arguments.invocation};
-  if (found) {
-    print_explanation(found->state, found->partitions.count > 1 ? results::topic_of(*found) : found->topic,
-                      found->cursor, report::explain(situation, *found));
-  } else if (!explain_groups(situation, arguments.subscription)) {
-    const std::string ns = place->namespaces.empty() ? "" : *place->namespaces.begin();
+  const std::string ns = place->namespaces.empty() ? "" : *place->namespaces.begin();
+  std::vector<Explained> all =
+      found ? std::vector{explain_subscription(situation, *found)} : explain_groups(situation, arguments.subscription);
+  if (!found) {
+    if (auto removed =
+            explain_removed_matches(*result->evaluation, ns, ns.empty() ? topic : "", arguments.subscription))
+      all.push_back(std::move(*removed));
+  }
+  if (all.empty()) {
     const auto no_match = fmt::format(
         "no leftover in {} matches '{}', and no connected consumer has such a generated name; list the "
         "subscriptions with `tidemark scan --all`",
@@ -173,6 +208,8 @@ int run(const ExplainArguments& arguments) {
     result->problems.erase(monitor::kPrometheusHistoryProblem);
     return fail(Error{result->problem_lines().empty() ? error.code() : Errc::kNetwork, error.text()});
   }
+  std::cout << (arguments.format == "json" ? explanations_json(all, *result->evaluation) + "\n"
+                                           : explanations_text(all, terminal_options().width));
   if (!std::cout.flush()) return fail(Error{Errc::kIo, "cannot write to standard output"});
   const bool is_age_unproven = found && found->connection == model::Connection::kIdle &&
                                (found->state == model::State::kIdle || found->state == model::State::kSuspect);

@@ -27,6 +27,8 @@
 #include "model/keeps.h"
 #include "model/name_glob.h"
 #include "plan/group_text.h"
+#include "report/evidence.h"
+#include "report/notice.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
 
@@ -63,22 +65,27 @@ KeepCommands commands_for_keep(const model::Snapshot& snapshot, const results::S
   return {advice::set_keep_command(found.place.ns, key).text(), {advice::end_keep_command(found.place.ns, key).text()}};
 }
 
-KeepCommands keep_commands_for(const model::Snapshot& snapshot, const results::Subscription& subscription) {
-  return commands_for_keep(snapshot, subscription, model::keep_glob_for(subscription.cursor),
-                           /*is_for_every_topic=*/false);
-}
-
-// The new keep covers the group's names on every topic of its namespace.
-KeepCommands keep_commands_for(const model::Snapshot& snapshot, const results::Group& group) {
-  if (group.members.total() == 1) return keep_commands_for(snapshot, group.worst);
-  return commands_for_keep(snapshot, group.worst, keep_glob_for_group(group.worst), /*is_for_every_topic=*/true);
-}
-
 using model::State;
 
+// Returns the owner's three answers to a notice, and then the operator's alternative to waiting.
+std::vector<std::string> answers_to_notice(const results::Subscription& subscription, const KeepCommands& keep) {
+  std::vector<std::string> sentences{
+      "To use the subscription, connect a consumer. That cancels the notice.",
+      keep.set.empty()
+          ? "To keep it without a consumer, ask the operator."
+          : "To keep it without a consumer, run the keep command as a tenant admin, or ask the operator to run it.",
+      "To give it up, do nothing. Its removal deletes the unread messages for good."};
+  if (detector::naming_of(subscription) == detector::Naming::kNewEachStart)
+    sentences.emplace_back(detector::prevention_advice_for(subscription));
+  sentences.emplace_back("To remove it without waiting for the notice, write a plan.");
+  return sentences;
+}
+
+// Set `out.keep` and `out.notice_due_ms` first.
 void add_remedy(const advice::Situation& situation, const results::Group& group, Explanation& out) {
   const advice::Remedy remedy = remedy_for(situation, group);
-  out.remedy = advice::explain_remedy(remedy, group.worst);
+  const bool is_announced = out.notice_due_ms && remedy.effect == advice::Effect::kRemoves;
+  out.remedy = is_announced ? answers_to_notice(group.worst, out.keep) : advice::explain_remedy(remedy, group.worst);
   if (!remedy.command.empty()) out.commands = {remedy.command.text()};
   if (remedy.effect != advice::Effect::kRemoves) return;
   // The details have the size already, unless the command's plan differs from what they describe.
@@ -141,6 +148,9 @@ class Explainer {
   Explanation explain(const advice::Situation& situation) && {
     out_.summary = is_notable(verdict_) ? detector::make_state_finding(verdict_).summary
                                         : std::string(model::descriptor_of(verdict_.state).description);
+    out_.keep = keep_commands_for(situation.snapshot, verdict_, KeepScope::kSubscription);
+    out_.notice_due_ms = NoticeDates(evaluation_).of(verdict_);
+    if (out_.notice_due_ms) add("{}", notice_sentence(*out_.notice_due_ms));
     if (verdict_.partitions.count > 1 && !is_consumerless(state_)) {
       add("It is in this state on {} of {} partitions.", verdict_.partitions.count_in_worst_state,
           verdict_.partitions.count);
@@ -151,6 +161,7 @@ class Explainer {
     explain_keep();
     explain_consumers(situation);
     explain_backlog();
+    std::ranges::move(evidence_sentences(verdict_, evaluation_.at_ms), std::back_inserter(out_.details));
     if (!is_consumerless(state_)) explain_position();
     explain_inactivity();
     explain_sizes();
@@ -162,7 +173,6 @@ class Explainer {
       add("Its name is generated, so the client's next start leaves it behind.");
       out_.remedy.emplace_back(detector::prevention_advice_for(verdict_));
     }
-    out_.keep = keep_commands_for(situation.snapshot, verdict_);
     // They come first, because the remedy of the state ends in its command.
     out_.remedy.insert(out_.commands.empty() ? out_.remedy.end() : out_.remedy.begin(), other_remedies_.begin(),
                        other_remedies_.end());
@@ -228,12 +238,6 @@ class Explainer {
   }
 
   void explain_position() {
-    if (verdict_.mark_delete && is_notable(verdict_)) {
-      const std::string_view topic = results::topic_of(verdict_);
-      const bool is_partition = topic != verdict_.topic;
-      add("Mark-delete position: {}{}.", model::to_string(*verdict_.mark_delete),
-          is_partition ? fmt::format(" on {}", verdict_.topic.substr(topic.size() + 1)) : "");
-    }
     if (const auto from = detail_of<std::string>("rewound_from")) add("A seek or reset moved it back from {}.", *from);
     if (verdict_.hole) add("Entry {} is not acknowledged.", model::to_string(verdict_.hole->first));
     if (verdict_.holder) add("The consumer {} holds unacknowledged messages.", verdict_.holder->name);
@@ -312,6 +316,13 @@ class Explainer {
 
 }  // namespace
 
+KeepCommands keep_commands_for(const model::Snapshot& snapshot, const results::Subscription& subscription,
+                               KeepScope scope) {
+  const bool is_for_group = scope == KeepScope::kGroup;
+  const std::string glob = is_for_group ? keep_glob_for_group(subscription) : model::keep_glob_for(subscription.cursor);
+  return commands_for_keep(snapshot, subscription, glob, /*is_for_every_topic=*/is_for_group);
+}
+
 Explanation explain(const advice::Situation& situation, const results::Subscription& subscription) {
   return Explainer(situation.evaluation, subscription).explain(situation);
 }
@@ -321,7 +332,14 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
   const results::Evaluation& evaluation = situation.evaluation;
   Explanation out;
   out.summary = members_text(group) + ".";
+  const bool has_several = group.members.total() > 1;
+  out.keep =
+      keep_commands_for(situation.snapshot, group.worst, has_several ? KeepScope::kGroup : KeepScope::kSubscription);
+  out.notice_due_ms = group.notice_due_ms;
   std::vector<std::string>& details = out.details;
+  if (group.notice_due_ms) details.push_back(notice_sentence(group));
+  if (const std::string owner = group.common_owner(); !owner.empty())
+    details.push_back(fmt::format("Owner: {}.", owner));
   if (group.min_age >= std::chrono::seconds{1})
     details.push_back(
         fmt::format("Inactive for {} {}.", group.estimated ? "about" : "at least", format_duration(*group.min_age)));
@@ -343,8 +361,12 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
   if (std::string expiry = first_expiry_sentence(situation, group); !expiry.empty())
     details.push_back(std::move(expiry));
   std::ranges::copy(expired_silence_sentences(evaluation, group), std::back_inserter(details));
+  if (std::vector<std::string> evidence = evidence_sentences(group.worst, evaluation.at_ms); !evidence.empty()) {
+    details.push_back(fmt::format("The following evidence is for '{}' on {}.", group.worst.cursor,
+                                  short_topic_name(results::topic_of(group.worst))));
+    std::ranges::move(evidence, std::back_inserter(details));
+  }
   add_remedy(situation, group, out);
-  out.keep = keep_commands_for(situation.snapshot, group);
   return out;
 }
 
@@ -352,6 +374,31 @@ Explanation explain_leaking_client(const results::Subscription& member, std::int
   Explanation out;
   out.summary = detector::leaking_client_sentence(member.group, connected);
   out.remedy.emplace_back(detector::prevention_advice_for(member));
+  return out;
+}
+
+Explanation explain_removed(std::span<const model::RemovedCursor> removed, TimeMs now) {
+  std::set<std::pair<std::string_view, std::string_view>> subscriptions;
+  for (const model::RemovedCursor& cursor : removed)
+    subscriptions.emplace(model::without_partition(cursor.topic), cursor.cursor);
+  const model::RemovedCursor& last = *std::ranges::max_element(removed, {}, &model::RemovedCursor::removed_ms);
+  // Only this scan has missed the cursor, so the history does not tell when it went.
+  const std::string when = last.removed_ms >= now ? "after the last poll in the daemon's history"
+                                                  : fmt::format("by {}, {} ago", utc_minute_text(last.removed_ms),
+                                                                format_duration(Duration{now - last.removed_ms}));
+  Explanation out;
+  if (subscriptions.size() > 1) {
+    out.summary = fmt::format("{} subscriptions were removed, the last {}.", subscriptions.size(), when);
+    return out;
+  }
+  out.summary = fmt::format("The subscription was removed {}.", when);
+  out.details.push_back(fmt::format("Its last state was {}.", model::name_of(last.state)));
+  std::int64_t pinned_bytes = 0;
+  for (const model::RemovedCursor& cursor : removed) pinned_bytes += cursor.pinned_bytes.value_or(0);
+  const bool is_sized =
+      std::ranges::all_of(removed, [](const auto& cursor) { return cursor.pinned_bytes.has_value(); });
+  if (pinned_bytes > 0)
+    out.details.push_back(fmt::format("It pinned {}{}.", is_sized ? "" : "at least ", format_bytes(pinned_bytes)));
   return out;
 }
 

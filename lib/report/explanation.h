@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,13 @@ struct KeepCommands {
   std::vector<std::string> end;  // one for each of its keeps in Pulsar, or else for the keep that `set` creates
 };
 
+// kGroup stands for the names of the subscription's group, on every topic of its namespace.
+enum class KeepScope : std::uint8_t { kSubscription, kGroup };
+
+// `set` is also empty if no key can express the scope.
+KeepCommands keep_commands_for(const model::Snapshot& snapshot, const results::Subscription& subscription,
+                               KeepScope scope);
+
 struct Explanation {
   std::string summary;
   std::vector<std::string> details;
@@ -25,6 +33,7 @@ struct Explanation {
   std::vector<std::string> remedy;
   std::vector<std::string> commands;  // The shell command that carries out the remedy. Empty if there is none.
   KeepCommands keep;
+  OptionalTime notice_due_ms;  // of the first subscription that is announced for removal; on the brokers' clock
 };
 
 // Explains a subscription's state and what to do about it. `subscription` must come from `situation.evaluation`.
@@ -37,5 +46,9 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
 
 // Explains a group that has no leftovers, but `connected` members whose client takes a new name at each start.
 Explanation explain_leaking_client(const results::Subscription& member, std::int64_t connected);
+
+// Says when subscriptions were removed. `removed` has their cursors, and must not be empty. `now` is the time of the
+// evaluation that lists them.
+Explanation explain_removed(std::span<const model::RemovedCursor> removed, TimeMs now);
 
 }  // namespace tidemark::report

@@ -8,6 +8,8 @@
 #include "advice/advice.h"
 #include "base/json/json_writer.h"
 #include "model/consumer_identity.h"
+#include "report/explanation.h"
+#include "report/notice.h"
 
 namespace tidemark::report {
 namespace {
@@ -76,8 +78,7 @@ void write_silence(JsonWriter& json, const model::SharedOptional<model::Silence>
   });
 }
 
-void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
-  json.begin_object();
+void write_cursor_members(JsonWriter& json, const model::CursorVerdict& cursor, NoticeDates& notices) {
   json.member("topic", cursor.topic);
   json.member("cursor", cursor.cursor);
   json.member("kind", model::name_of(cursor.kind));
@@ -92,6 +93,7 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   model::write_last_consumer(json, cursor.last_consumer);
   write_silence(json, cursor.silence);
   json.member("protection", formats::or_null(descriptor_of(cursor.protection).name));
+  json.member("notice_due_ms", notices.of(cursor));
   json.member("since_ms", cursor.age.since_ms);
   json.member("created_ms", cursor.created_ms);
   json.object("age_seconds", [&] {
@@ -110,7 +112,6 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   write_ack_hole(json, cursor);
   json.member("stale", cursor.stale);
   write_details(json, "evidence_facts", cursor.details);
-  json.end_object();
 }
 
 void write_finding(JsonWriter& json, const model::Finding& finding) {
@@ -180,12 +181,18 @@ void add_array(JsonStream& stream, const char* name, const std::vector<Item>& it
   stream.add(&JsonWriter::end_array);
 }
 
-// Adds the JSON array `cursors` from `reader`. `select` is called once per cursor, and returns false to leave it out.
-void add_cursors(JsonStream& stream, results::CursorReader reader, std::function<bool()> select) {
+// Adds the JSON array `cursors`. `select` is called once per matching cursor, and returns false to leave it out.
+void add_cursors(JsonStream& stream, const results::Evaluation& evaluation, const results::Filter& filter,
+                 std::function<bool()> select) {
   begin_array(stream, "cursors");
-  stream.add_loop([verdicts = std::move(reader), wanted = std::move(select)](JsonWriter& json) mutable {
+  stream.add_loop([verdicts = results::CursorReader(evaluation, filter), notices = NoticeDates(evaluation),
+                   wanted = std::move(select)](JsonWriter& json) mutable {
     const auto* verdict = verdicts.next();
-    if (verdict != nullptr && wanted()) write_cursor(json, *verdict);
+    if (verdict != nullptr && wanted()) {
+      json.begin_object();
+      write_cursor_members(json, *verdict, notices);
+      json.end_object();
+    }
     return verdict != nullptr;
   });
   stream.add(&JsonWriter::end_array);
@@ -254,6 +261,24 @@ void write_finding_members(JsonWriter& json, const model::Finding& finding, std:
   write_details(json, "evidence", finding.details);
 }
 
+void write_cursors(JsonWriter& json, const results::Evaluation& evaluation,
+                   std::span<const model::CursorVerdict> cursors) {
+  NoticeDates notices(evaluation);
+  json.objects("cursors", cursors,
+               [&](const model::CursorVerdict& cursor) { write_cursor_members(json, cursor, notices); });
+}
+
+void write_explanation(JsonWriter& json, const Explanation& explanation) {
+  json.object("explanation", [&] {
+    json.member("summary", explanation.summary);
+    json.values("evidence", explanation.details);
+    json.values("remedy", explanation.remedy);
+    json.values("commands", explanation.commands);
+    json.member("keep_command", formats::or_null(explanation.keep.set));
+    json.values("end_keep_commands", explanation.keep.end);
+  });
+}
+
 void write_actions(JsonWriter& json, const std::vector<advice::Action>& actions) {
   json.objects("actions", actions, [&](const advice::Action& action) {
     json.member("cause", action.cause);
@@ -280,7 +305,7 @@ JsonStream findings_stream(const results::Evaluation& evaluation, HealthyCursors
   results::Filter filter;
   if (healthy == HealthyCursors::kOmit)
     filter.states = model::StateSet::where([](model::State state) { return state != model::State::kOk; });
-  add_cursors(stream, results::CursorReader(evaluation, filter), [] { return true; });
+  add_cursors(stream, evaluation, filter, [] { return true; });
   add_array(stream, "findings", evaluation.findings, write_finding);
   add_array(stream, "removed", evaluation.removed, write_removed_cursor);
   stream.add([&evaluation](JsonWriter& json) { write_storage(json, evaluation); });
@@ -296,7 +321,7 @@ JsonStream cursors_stream(const results::Evaluation& evaluation, const results::
     json.member("at_ms", evaluation.at_ms);
   });
   const auto total = std::make_shared<std::size_t>(0);
-  add_cursors(stream, results::CursorReader(evaluation, filter), [=] {
+  add_cursors(stream, evaluation, filter, [=] {
     const auto index = (*total)++;
     return index >= offset && index - offset < limit;
   });

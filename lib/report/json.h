@@ -3,6 +3,7 @@
 // field. Unknown values are null.
 
 #include <cstddef>
+#include <span>
 #include <string_view>
 
 #include "advice/action.h"
@@ -11,6 +12,8 @@
 #include "model/results/evaluation.h"
 
 namespace tidemark::report {
+
+struct Explanation;
 
 // Returns "ledger:entry", or nullopt if the position is unknown.
 inline std::optional<std::string> position_text(const std::optional<model::Position>& position) {
@@ -22,6 +25,13 @@ void write_finding_members(formats::JsonWriter& json, const model::Finding& find
 
 // Adds the field "storage" to the current JSON object: the stored bytes by cause, namespace, owner and topic.
 void write_storage(formats::JsonWriter& json, const results::Evaluation& evaluation);
+
+// Adds the field "cursors" to the current JSON object, as in findings_stream(). `cursors` must come from `evaluation`.
+void write_cursors(formats::JsonWriter& json, const results::Evaluation& evaluation,
+                   std::span<const model::CursorVerdict> cursors);
+
+// Adds the field "explanation" to the current JSON object.
+void write_explanation(formats::JsonWriter& json, const Explanation& explanation);
 
 // Adds the field "actions" to the current JSON object: the recommended next steps and their commands.
 void write_actions(formats::JsonWriter& json, const std::vector<advice::Action>& actions);

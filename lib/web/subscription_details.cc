@@ -6,23 +6,13 @@
 
 #include "plan/removable.h"
 #include "report/explanation.h"
+#include "report/json.h"
 #include "web/endpoints.h"
 #include "web/json_values.h"
 #include "web/scope.h"
 
 namespace tidemark::web {
 namespace {
-
-void write_explanation(JsonWriter& json, const report::Explanation& explanation) {
-  json.object("explanation", [&] {
-    json.member("summary", explanation.summary);
-    json.values("evidence", explanation.details);
-    json.values("remedy", explanation.remedy);
-    json.values("commands", explanation.commands);
-    json.member("keep_command", or_null(explanation.keep.set));
-    json.values("end_keep_commands", explanation.keep.end);
-  });
-}
 
 bool has_withheld_fields(const std::shared_ptr<const model::ConsumerIdentity>& consumer) {
   return consumer && consumer->has_withheld_fields;
@@ -101,7 +91,7 @@ http::ServerResponse get_subscription(const monitor::PollResult& poll, Query& qu
     report::Explanation explanation = report::explain(make_advice_input(poll), *found);
     if (has_withheld_fields(found->last_consumer) || has_withheld_fields(found->holder))
       explanation.details.emplace_back(kWithheldConsumerFields);
-    write_explanation(json, explanation);
+    report::write_explanation(json, explanation);
     const auto charted = std::ranges::find(partitions, found->topic, &model::CursorVerdict::topic);
     write_history(json, poll.details->cursors.samples(*charted, evaluation.at_ms));
   }));

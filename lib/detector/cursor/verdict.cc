@@ -123,6 +123,7 @@ model::Details common_details(const CursorContext& c, const model::CursorVerdict
   details.add_if_known("confirmed_inactive_since_ms", verdict.age.confirmed_since_ms);
   details.add_if_known("consumer_last_seen_ms", c.history.consumers.connected_ms);
   details.add_if_known("position_first_seen_ms", c.history.position.unchanged_since_ms);
+  details.add_if_known("position_unchanged_since_ms", c.position_age.unchanged_since_ms);
   details.add_if_known("position_read_ms", c.cursor.position_at_ms);
   details.add_if_known("last_consumed_flow_ms", c.cursor.flow_ms);
   details.add_if_known("mark_delete_advanced_ms", c.cursor.mark_delete_advanced_ms);

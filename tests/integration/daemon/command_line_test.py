@@ -50,7 +50,7 @@ class Usage(unittest.TestCase):
     def test_misplaced_and_malformed_arguments_are_rejected_with_the_correct_usage(self):
         url = "http://broker:8080"
         self.assert_rejected(run("explain", url, "acme/shop/orders", "gone"), "the URL comes last")
-        self.assert_rejected(run("explain", "acme/shop/orders", url), "explain TOPIC SUBSCRIPTION URL")
+        self.assert_rejected(run("explain", "acme/shop/orders", url), "subscription is missing: tidemark explain TOPIC")
         for wrong in ("prometheus:9090", "pulsar://prometheus:6650"):
             self.assert_rejected(
                 run("scan", url, "--prometheus", wrong), "tidemark: --prometheus: ", "e.g. http://HOST:9090"

@@ -216,7 +216,7 @@ def test_output_for_a_recording(name, tmp_path, monkeypatch):
 def test_explanation(name, explained_broker):
     transcript = transcript_of(["explain", *EXPLANATIONS[name], explained_broker.url])
     with_fixed_address = transcript.replace(explained_broker.authority, "broker:8080")
-    check_golden_file(golden_path(name), with_fixed_address)
+    check_golden_file(golden_path(name), re.sub(r"\d{4}-\d\d-\d\d \d\d:\d\d UTC", "DATE UTC", with_fixed_address))
 
 
 def test_every_golden_file_is_used():
