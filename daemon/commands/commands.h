@@ -56,7 +56,7 @@ struct PlanArguments {
   bool skip_in_use = false;
   std::string min_bytes = "0";
   std::string what_if;  // an expiration time to simulate, such as "expire=7d"
-  std::string format = "yaml";
+  std::string format;   // empty if not given
   std::string out;
 };
 int run(const PlanArguments& command);

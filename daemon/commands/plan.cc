@@ -26,6 +26,7 @@
 #include "daemon/cli/single_scan.h"
 #include "daemon/commands/commands.h"
 #include "daemon/commands/output_file.h"
+#include "daemon/commands/plan_message.h"
 #include "daemon/commands/plan_output.h"
 #include "daemon/commands/plan_summary.h"
 #include "daemon/commands/recording_player.h"
@@ -245,11 +246,25 @@ std::string default_plan_notes(const plan::Plan& plan, const results::Evaluation
   return note.empty() ? text : text + note + "\n";
 }
 
+// True if the plan would otherwise be printed as YAML to a person who has not asked for that.
+bool shows_table_by_default(const PlanArguments& command) {
+  return command.format.empty() && command.out.empty() && isatty(STDOUT_FILENO) != 0;
+}
+
+// Writes the message to the owner. What only the operator can use goes to standard error.
+Result<void> write_owner_message(const PlanOutput& output, const OwnerMessageInput& input, const std::string& notes,
+                                 const std::vector<std::string>& missed) {
+  if (Result<void> written = output.write(owner_message(input)); !written) return written;
+  std::cerr << skipped_subscription_lines(input.plan, SIZE_MAX) << notes;
+  std::ranges::for_each(missed, print_note);
+  return {};
+}
+
 // Writes the plan in the requested format, and describes it on standard error. `notes` follow the table of groups. A
 // list in the format `text` is read without standard error, so it repeats the `missed` parts of the cluster.
 Result<void> write_and_describe_plan(const PlanArguments& command, const PlanOutput& output, const plan::Plan& plan,
                                      const std::string& notes, const std::vector<std::string>& missed) {
-  if (command.format == "text") {
+  if (command.format == "text" || shows_table_by_default(command)) {
     const std::size_t width = command.out.empty() ? width_if_terminal(STDOUT_FILENO) : 0;
     std::string text = plan_overview(plan, {.width = width}) + notes;
     for (const std::string& line : missed) text += report::escape_unprintable(line) + "\n";
@@ -261,6 +276,15 @@ Result<void> write_and_describe_plan(const PlanArguments& command, const PlanOut
   std::cerr << plan_overview(plan, {.width = width_if_terminal(STDERR_FILENO), .lists_all = false}) << notes;
   std::ranges::for_each(missed, print_note);
   return {};
+}
+
+void print_next_step_after_plan(const PlanArguments& command, const plan::Plan& plan) {
+  if (shows_table_by_default(command)) std::cerr << "To write this plan for tidemark-cleanup, add --out plan.yaml.\n";
+  const bool is_yaml = command.format.empty() || command.format == "yaml";
+  if (std::error_code ignored; !is_yaml || !std::filesystem::is_regular_file(command.out, ignored)) return;
+  std::cerr << "Nothing is approved yet. Next, decide on each group; nothing is removed until you confirm:\n"
+            << "  tidemark-cleanup " << report::quote_for_shell(command.out) << " --apply"
+            << (plan.reached_bookie_admin_api ? " --compact" : "") << connection_options(command.common) << "\n";
 }
 
 // Parses --what-if, such as "expire=7d". Returns an empty value if the option is not given.
@@ -349,10 +373,12 @@ int run(const PlanArguments& command) {
   }
   auto plan = plan::make_plan(*input->snapshot, *input->evaluation, *options);
   auto missed = incomplete_plan_notes(*input);
+  const bool is_incomplete = !missed.empty() || (sources && sources->settings().cluster.shards > 1);
   if (options->has_unchecked_tenants) missed.emplace_back(cleanup::kUncheckedTenantsNote);
   if (sources) std::ranges::move(scope_notes(*sources, plan, *input->evaluation), std::back_inserter(missed));
   plan.notes.comments.insert(plan.notes.comments.end(), missed.begin(), missed.end());
-  for (std::string& note : unknown_name_notes(selection, *input->evaluation)) missed.push_back(std::move(note));
+  const std::vector<std::string> unknown_names = unknown_name_notes(selection, *input->evaluation);
+  missed.insert(missed.end(), unknown_names.begin(), unknown_names.end());
   const auto listing = make_listing(*input->evaluation, selection);
   const results::Evaluation& listed = listing ? *listing : *input->evaluation;
   const std::string wait_note = selection.has_names() ? "" : plan::reconnect_wait_note(*input->snapshot, listed);
@@ -361,8 +387,14 @@ int run(const PlanArguments& command) {
     missed.push_back(fmt::format("{} First, {}.", outage->cause, outage->remedy));
   const std::string notes =
       selection.has_names() ? "" : default_plan_notes(plan, listed, listing != nullptr, wait_note);
-  if (const auto written = write_and_describe_plan(command, output, plan, notes, missed); !written)
-    return fail(written.error());
+  const bool is_for_owner = command.format == "text" && selection.owners.size() == 1 && unknown_names.empty();
+  const Result<void> written =
+      is_for_owner ? write_owner_message(output,
+                                         {*input->snapshot, *input->evaluation, plan, *selection.owners.begin(),
+                                          is_incomplete || !wait_note.empty()},
+                                         notes, missed)
+                   : write_and_describe_plan(command, output, plan, notes, missed);
+  if (!written) return fail(written.error());
   if (plan.groups.empty()) {
     const advice::Invocation no_connection;
     print_next_step_after_empty_plan({.snapshot = *input->snapshot,
@@ -373,12 +405,7 @@ int run(const PlanArguments& command) {
     const bool is_inconclusive = input->evaluation->outage && input->evaluation->is_mostly_unknown();
     return is_inconclusive ? kPartial : status();
   }
-  std::error_code ignored;
-  if (command.format == "yaml" && std::filesystem::is_regular_file(command.out, ignored)) {
-    std::cerr << "Nothing is approved yet. Next, decide on each group; nothing is removed until you confirm:\n"
-              << "  tidemark-cleanup " << report::quote_for_shell(command.out) << " --apply"
-              << (plan.reached_bookie_admin_api ? " --compact" : "") << connection_options(command.common) << "\n";
-  }
+  print_next_step_after_plan(command, plan);
   return status();
 }
 

@@ -29,6 +29,7 @@
 #include "plan/group_text.h"
 #include "plan/plan.h"
 #include "plan/plan_formats.h"
+#include "report/notice.h"
 #include "report/text/table_layout.h"
 
 namespace tidemark::daemon {
@@ -51,31 +52,6 @@ std::string backlog_ages_cell(const plan::PlannedGroup& group) {
   return are_alike ? youngest : youngest + " to " + oldest;
 }
 
-// Returns what an owner must know before agreeing to the removal.
-std::vector<std::string> planned_group_notes(const plan::PlannedGroup& group) {
-  const plan::PlannedRemoval& first = group.members.front();
-  std::vector<std::string> notes;
-  if (first.has_delayed_messages) notes.emplace_back("It has delayed messages.");
-  const auto deletes_topic = [](const plan::PlannedRemoval& member) {
-    return member.cautions.contains(plan::Risk::kTopicDeletion);
-  };
-  if (const auto count = std::ranges::count_if(group.members, deletes_topic); count > 0)
-    notes.push_back(fmt::format("The broker may then delete {}.",
-                                count == 1 && group.members.size() == 1 ? "the topic" : counted(count, "topic")));
-  // Members of a group with generated names come and go, so a connected one says nothing about the others.
-  if (group.connected > 0 && model::has_chosen_name(first.group))
-    notes.push_back(fmt::format("This name has a consumer on {}.", counted(group.connected, "other topic")));
-  std::set<std::string> ended;
-  for (const plan::PlannedRemoval& member : group.members) {
-    for (const plan::Warning& warning : member.notes.warnings) {
-      if (warning.risk == plan::Risk::kExpiredSilence) ended.insert(warning.sentence());
-    }
-  }
-  notes.insert(notes.end(), ended.begin(), ended.end());
-  if (!group.overlap.empty()) notes.push_back(group.overlap);
-  return notes;
-}
-
 report::TableRow planned_group_row(const plan::PlannedGroup& group, bool shows_owner) {
   std::set<std::string_view> states;
   std::set<std::string_view> topics;
@@ -88,7 +64,9 @@ report::TableRow planned_group_row(const plan::PlannedGroup& group, bool shows_o
   row.names = {plan::members_cell(group.name, group.members.size(), group.members.size()), plan::topics_cell(topics)};
   if (shows_owner) row.names.push_back(group.owner.empty() ? "unknown" : group.owner);
   row.values = {backlog_ages_cell(group), plan::reclaimable_cell(group.frees)};
-  row.notes = {fmt::to_string(fmt::join(planned_group_notes(group), " "))};
+  std::vector<std::string> notes = notes_for_owner(group);
+  if (!group.overlap.empty()) notes.push_back(group.overlap);
+  row.notes = {fmt::to_string(fmt::join(notes, " "))};
   return row;
 }
 
@@ -108,6 +86,38 @@ std::string planned_groups_table(std::span<const plan::PlannedGroup> groups, std
   return report::render_table(header, std::move(rows), width, /*color=*/false);
 }
 
+}  // namespace
+
+std::vector<std::string> notes_for_owner(const plan::PlannedGroup& group) {
+  const plan::PlannedRemoval& first = group.members.front();
+  std::vector<std::string> notes;
+  OptionalTime first_due_ms;
+  std::size_t announced = 0;
+  for (const plan::PlannedRemoval& member : group.members) {
+    first_due_ms = earlier_of(first_due_ms, member.notice_due_ms);
+    if (member.notice_due_ms) ++announced;
+  }
+  if (first_due_ms) notes.push_back(report::notice_sentence(*first_due_ms, announced, group.members.size()));
+  if (first.has_delayed_messages) notes.emplace_back("It has delayed messages.");
+  const auto deletes_topic = [](const plan::PlannedRemoval& member) {
+    return member.cautions.contains(plan::Risk::kTopicDeletion);
+  };
+  if (const auto count = std::ranges::count_if(group.members, deletes_topic); count > 0)
+    notes.push_back(fmt::format("The broker may then delete {}.",
+                                count == 1 && group.members.size() == 1 ? "the topic" : counted(count, "topic")));
+  // Members of a group with generated names come and go, so a connected one says nothing about the others.
+  if (group.connected > 0 && model::has_chosen_name(first.group))
+    notes.push_back(fmt::format("This name has a consumer on {}.", counted(group.connected, "other topic")));
+  std::set<std::string> ended;
+  for (const plan::PlannedRemoval& member : group.members) {
+    for (const plan::Warning& warning : member.notes.warnings) {
+      if (warning.risk == plan::Risk::kExpiredSilence) ended.insert(warning.sentence());
+    }
+  }
+  notes.insert(notes.end(), ended.begin(), ended.end());
+  return notes;
+}
+
 std::string skipped_subscription_lines(const plan::Plan& plan, std::size_t max_lines) {
   std::map<std::string, std::string_view> skipped;  // counts all partitions of a subscription as one
   for (const plan::SkippedSubscription& entry : plan.skipped)
@@ -120,8 +130,6 @@ std::string skipped_subscription_lines(const plan::Plan& plan, std::size_t max_l
   if (skipped.size() > max_lines) text += fmt::format("  and {} more in the plan\n", skipped.size() - max_lines);
   return text;
 }
-
-}  // namespace
 
 std::string plan_overview(const plan::Plan& plan, const PlanLayout& layout) {
   constexpr std::size_t kMaxGroups = 50;
