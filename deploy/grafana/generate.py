@@ -258,6 +258,74 @@ def disk_and_traffic():
     )
 
 
+def share_without_consumer():
+    used = f"sum({cluster('disk_category_bytes')})"
+    held = aggregate("sum", cluster("disk_category_bytes", 'category="no_consumer"'))
+    return stat_panel(
+        "Held without a consumer",
+        "Share of the used space that subscriptions without a consumer hold, as in the headline of tidemark scan. "
+        "With shards or without the bookies' metrics, it is a share of the stored data. "
+        "This panel always shows the whole cluster.",
+        f"({held} or 0 * {used}) / {used}",
+        "percentunit",
+    )
+
+
+def recent_removals(counter, by=""):
+    return aggregate("sum", f"round(increase({cluster(counter)}[30d]))", by)
+
+
+def notices_table():
+    columns = {"due": "Due", "pulsar_namespace": "Namespace", "group": "Group", "subscription_owner": "Owner"}
+    # This row tells a cluster without notices from one that is not monitored.
+    no_notice = f"0 * {total('topics')}"
+    for label in columns:
+        no_notice = f'label_replace({no_notice}, "{label}", "none", "", "")'
+    return table_panel(
+        "Pending removal notices",
+        "Subscriptions that a cleanup may remove from the due time (UTC) on, unless they are used or kept.",
+        columns,
+        Query("Subscriptions", f"{total('notice_subscriptions', ', '.join(columns))} or on () {no_notice}"),
+        sort_label="due",
+    )
+
+
+def removal_rows():
+    whole_cluster = "This panel always shows the whole cluster."
+    return (
+        [
+            stat_panel(
+                "Announced for removal",
+                "Subscriptions that have a pending removal notice.",
+                f"{total('notice_subscriptions')} or 0 * {total('topics')}",
+                "locale",
+            ),
+            stat_panel(
+                "Removed in 30 days",
+                f"Abandoned subscriptions that were removed in the last 30 days. {whole_cluster}",
+                recent_removals("removed_subscriptions_total"),
+                "locale",
+            ),
+            stat_panel(
+                "Freed in 30 days",
+                f"Storage that those removals freed, counting one copy. {whole_cluster}",
+                recent_removals("freed_bytes_total"),
+                "decbytes",
+            ),
+        ],
+        [notices_table()],
+        [
+            table_panel(
+                "Removals by owner",
+                f"Abandoned subscriptions that were removed in the last 30 days, and the storage that this freed. {whole_cluster}",
+                {"subscription_owner": "Owner"},
+                Query("Freed", recent_removals("freed_bytes_total", "subscription_owner"), "decbytes"),
+                Query("Removed", recent_removals("removed_subscriptions_total", "subscription_owner")),
+            )
+        ],
+    )
+
+
 def overview():
     to_namespace = [link("Show subscriptions", "tidemark-namespace")]
     to_bookies = [link("Show bookies", "tidemark-bookies")]
@@ -279,7 +347,10 @@ def overview():
             data_age().data_links([link("Show Tidemark health", "tidemark-health", "")]),
         ],
         [
+            share_without_consumer().data_links(to_namespace),
             reclaimable_storage().data_links(to_namespace),
+        ],
+        [
             abandoned_subscriptions().data_links(to_namespace),
             suspect_subscriptions().data_links(to_namespace),
             stat_panel(
@@ -292,7 +363,16 @@ def overview():
         ],
         [findings_table()],
         "Where the disk space went",
-        [topic_data_by_cause()],
+        [
+            graph_panel(
+                "Used space by category",
+                "The bars of tidemark scan over time, including replicas. This panel always shows the whole cluster.",
+                Query("{{category}}", aggregate("sum", cluster("disk_category_bytes"), "category"), "decbytes"),
+                stacked=True,
+                colors={"no_consumer": STORAGE_CAUSES["pinned"], "stuck_cursor": "red"},
+            ),
+            topic_data_by_cause(),
+        ],
         [
             storage_table(
                 "Topic data by namespace",
@@ -312,6 +392,8 @@ def overview():
                 lambda *matchers: cluster("owner_storage_bytes", *matchers),
             )
         ],
+        "Notices and removals",
+        *removal_rows(),
         "Signs of a subscription leak",
         [
             graph_panel(

@@ -107,6 +107,11 @@ def test_demo_fills_every_panel_and_matches_the_json_api(tmp_path):
             ("unreferenced",): disks["unreferenced_bytes"],
             ("remainder",): disks["remainder_bytes"],
         }
+        categories = view.values("overview/Used space by category")
+        assert sum(categories.values()) == pytest.approx(disks["used_bytes"], rel=0.001)
+        assert view.value("overview/Held without a consumer") == pytest.approx(
+            categories["no_consumer",] / disks["used_bytes"], rel=0.001
+        )
         assert_headlines(
             View(prometheus, "demo", tenant="iot"),
             [cursor for cursor in cursors if namespace_of(cursor).startswith("iot/")],

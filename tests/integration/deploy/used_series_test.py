@@ -38,6 +38,6 @@ def test_every_recording_rule_is_read():
 
 def test_every_cluster_metric_is_read():
     cluster_sections, _ = (ROOT / "docs/reference/metrics.md").read_text().split("\n## Daemon\n")
-    metrics = set(re.findall(r"^\| `(tidemark_\w+)` \| gauge", cluster_sections, re.M))
+    metrics = set(re.findall(r"^\| `(tidemark_\w+)` \| (?:gauge|counter)", cluster_sections, re.M))
     assert "tidemark_finding" in metrics
     assert metrics - used_series() == set()
