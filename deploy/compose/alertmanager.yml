@@ -2,6 +2,6 @@
 # For production routes, see ../prometheus/alertmanager.example.yml.
 route:
   receiver: none
-  group_by: [alertname, pulsar_cluster, tenant, subscription_owner]
+  group_by: [alertname, pulsar_cluster, subscription_owner]
 receivers:
   - name: none

@@ -1,4 +1,4 @@
-# Example routing for Tidemark's alerts. Replace the tenants and receivers with your own.
+# Example routing for Tidemark's alerts. Replace the owners, tenants and receivers with your own.
 route:
   receiver: discard # Drops every alert that is not Tidemark's. Replace it with your default receiver.
   routes:
@@ -22,22 +22,33 @@ route:
         # This usually repeats a leak, so it reminds no more often than the leak's own ticket.
         - matchers: ['alertname="TidemarkDiskGrowthFlatTraffic"']
           repeat_interval: 4d
-        # All leaks of a tenant and owner share one notification.
-        - matchers: ['alertname=~"Tidemark(SubscriptionAbandoned|SubscriptionCountGrowth)"']
-          group_by: [pulsar_cluster, tenant, subscription_owner]
+        # An owner's leaks and removal notices in all tenants share one notification.
+        - matchers:
+            - &leaks 'alertname=~"Tidemark(SubscriptionAbandoned|SubscriptionCountGrowth|RemovalAnnounced)"'
+            - 'subscription_owner!=""'
+          group_by: [pulsar_cluster, subscription_owner]
           repeat_interval: 4d # Must be shorter than Alertmanager's --data.retention, five days by default.
-          routes: &teams
+          routes: &teams # The first match wins, so the tenant decides only if the owner has no route.
+            - matchers: ['subscription_owner="team-shop"']
+              receiver: team-shop
+            - matchers: ['subscription_owner="team-data"']
+              receiver: team-data
             - matchers: ['tenant="shop"']
               receiver: team-shop
             - matchers: ['tenant=~"iot|analytics"']
               receiver: team-data
+        # Those without an owner share one notification per tenant.
+        - matchers: [*leaks]
+          group_by: [pulsar_cluster, tenant]
+          repeat_interval: 4d
+          routes: *teams
         - matchers: ['tenant!=""']
-          group_by: [alertname, pulsar_cluster, tenant, subscription_owner]
+          group_by: [alertname, pulsar_cluster, subscription_owner]
           repeat_interval: 4d
           routes: *teams
 
 # While a source alert fires, Alertmanager mutes the targets that have equal labels. No target has a shorter `for` than
-# its source, so none notifies first. Nothing mutes the alerts that name an owner's leaks.
+# its source, so none notifies first. Nothing mutes the alerts that name an owner's leaks or removal notices.
 inhibit_rules:
   # Disks and bookies: the most urgent alert replaces the earlier stages. An outage has no cause once it is confirmed.
   - source_matchers: &confirmed_outage ['alertname="TidemarkWritesFail"', 'rule="writable_bookies_low"', 'cause=""']

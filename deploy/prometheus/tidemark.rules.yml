@@ -75,6 +75,13 @@ groups:
             unless on (pulsar_cluster, pulsar_namespace, group, subscription_owner)
             last_over_time(group:tidemark_group_cumulative_pinned_bytes:cluster_wide[5m]) >= scalar(tidemark:abandoned_alert_min_bytes))
 
+      - record: group:tidemark_group_pinned_bytes:largest
+        expr: |
+          topk by (pulsar_cluster, tenant, subscription_owner) (5,
+            0 * group:tidemark_group_subscriptions:abandoned_or_suspect + on (pulsar_cluster, pulsar_namespace, group) group_left ()
+            max by (pulsar_cluster, pulsar_namespace, group) (tidemark_group_pinned_bytes)
+          )
+
       # One alert per subscription name and namespace. Generated names, such as worker-1 and worker-2, share an alert.
       - alert: TidemarkSubscriptionAbandoned
         expr: |
@@ -105,17 +112,84 @@ groups:
             The backlog pins {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B.{{ end }}
             {{- with printf `tidemark_group_reclaimable_offloaded_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q}` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
             Of that, {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B is in tiered storage.{{ end }}
-            Fix the client, keep the subscription, or agree to its removal.
+            {{ if printf `last_over_time(tidemark_notice_subscriptions{pulsar_cluster=%q,pulsar_namespace=%q,subscription_owner=%q,group=%q}[5m])
+            or last_over_time(tidemark_notice_subscriptions{pulsar_cluster=%[1]q,pulsar_namespace=%[2]q,subscription_owner=%[3]q,group=""}[5m])`
+            $labels.pulsar_cluster $labels.pulsar_namespace $labels.subscription_owner $labels.group | query -}}
+            A removal is announced. The alert TidemarkRemovalAnnounced lists the subscriptions, the date and your choices.
+            {{- else }}Fix the client, keep the subscription, or agree to its removal.{{ end }}
             {{- end }}
-          # The same for all alerts of a tenant and owner, so it is among the CommonAnnotations of their notification.
+          # The same for all alerts of an owner, so it is among the CommonAnnotations of their notification.
+          # Without an owner, it covers one tenant.
           largest_groups: &largest_groups >-
             {{ if $value -}}
-            {{ range $index, $group := printf `sort_desc(topk(5, tidemark_group_pinned_bytes{pulsar_cluster=%q,tenant=%q}
-            and on (pulsar_namespace, group) tidemark_group_subscriptions{state=~"abandoned|suspect",pulsar_cluster=%[1]q,tenant=%[2]q,subscription_owner=%[3]q}))`
-            $labels.pulsar_cluster $labels.tenant $labels.subscription_owner | query }}{{ if $index }}, {{ end }}
+            {{ $tenant := "" }}{{ if not $labels.subscription_owner }}{{ $tenant = printf ",tenant=%q" $labels.tenant }}{{ end -}}
+            {{ range $index, $group := printf `sort_desc(topk(5, group:tidemark_group_pinned_bytes:largest{pulsar_cluster=%q,subscription_owner=%q%s}))`
+            $labels.pulsar_cluster $labels.subscription_owner $tenant | query }}{{ if $index }}, {{ end }}
             {{- label "group" $group }} in {{ label "pulsar_namespace" $group }} ({{ value $group | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B){{ end }}
             {{- end }}
-          runbook_url: https://runbooks.example.com/tidemark/abandoned.md#abandoned
+          runbook_url: https://runbooks.example.com/tidemark/abandoned.md#tidemarksubscriptionabandoned
+          ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&group={{ urlquery $labels.group }}
+
+      # The namespaces that a new daemon is still reading. There, a missing notice may not have been read yet.
+      - record: namespace:tidemark_topics:first_pass
+        expr: |
+          group by (pulsar_cluster, pulsar_namespace) (
+            tidemark_topics{state="pending"} > 0 unless on (pulsar_cluster, pulsar_namespace) tidemark_namespace_storage_bytes
+          )
+
+      # One alert per group, owner and date, so a later notice notifies again. There is no size floor, because the owner
+      # loses the subscription. The queries in the text look back as far as the expression, so that a restart changes nothing.
+      - alert: TidemarkRemovalAnnounced
+        expr: |
+          max by (pulsar_cluster, tenant, pulsar_namespace, group, subscription_owner, due) (tidemark_notice_subscriptions
+            or 0 * last_over_time(tidemark_notice_subscriptions[5m]) and on (pulsar_cluster) cluster:tidemark_up:complete
+              unless on (pulsar_cluster, pulsar_namespace) namespace:tidemark_topics:first_pass
+            or last_over_time(tidemark_notice_subscriptions[5m])
+          )
+        for: 15m # The same as TidemarkSubscriptionAbandoned, so that they share a notification.
+        keep_firing_for: 30m # Covers a restart of the daemon.
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ if not $value }}No longer reported: The removal notice for {{ with $labels.group }}'{{ . }}'{{ else }}subscriptions{{ end }} in {{ $labels.pulsar_namespace }}.
+            {{- else -}}
+            {{ if gt $value 1.0 }}{{ printf "%.0f" $value }} subscriptions{{ with $labels.group }} named '{{ . }}'{{ end }} in {{ $labels.pulsar_namespace }} are
+            {{- else }}{{ with $labels.group }}The subscription '{{ . }}'{{ else }}A subscription{{ end }} in {{ $labels.pulsar_namespace }} is{{ end }}
+            due for removal on {{ reReplaceAll "T(..:..).*" " $1 UTC" $labels.due }}.
+            {{- end }}
+          description: |-
+            {{ if $value -}}
+            {{ $ticket := printf `{pulsar_cluster=%q,pulsar_namespace=%q,group=%q,subscription_owner=%q,due=%q}` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group $labels.subscription_owner $labels.due -}}
+            {{ $latest := `%[1]s%[2]s or on () last_over_time(%[1]s%[2]s[5m])` -}}
+            {{ $info := printf $latest "tidemark_notice_info" $ticket | query -}}
+            {{ $them := "the subscription" }}{{ if gt $value 1.0 }}{{ $them = "the subscriptions" }}{{ end -}}
+            The operator of the Pulsar cluster {{ $labels.pulsar_cluster }} plans to remove {{ $them }} below, which no consumer appears to use.
+
+            Namespace: {{ $labels.pulsar_namespace }}
+            {{ with $info -}}
+            Topics: {{ . | first | label "topics" }}
+            Subscriptions: {{ . | first | label "subscriptions" }}
+            {{ end -}}
+            Unread messages: {{ with printf $latest "tidemark_notice_backlog_entries" $ticket | query }}{{ with . | first | value }}at least {{ printf "%.0f" . }}{{ else }}none{{ end }}{{ else }}unknown{{ end }}
+            {{- with printf $latest "tidemark_notice_backlog_age_seconds" $ticket | printf "(%s) >= 1" | query }}, the oldest at least {{ . | first | value | printf "%.0f" | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }} old{{ end }}
+            Removal: on or after {{ reReplaceAll "T(..:..).*" " $1 UTC" $labels.due }}
+            {{- if printf $latest "tidemark_notice_due_timestamp_seconds" $ticket | printf "(%s) <= time()" | query }}. That time has passed, so answer now.{{ end }}
+
+            Choose one of three answers:
+            1. Use {{ $them }}: connect a consumer before the removal. That cancels the notice for each subscription that you use.
+            2. Keep {{ $them }} without a consumer, for example for a job that runs rarely.
+            {{- with $info }}{{ $command := . | first | label "keep_command" }} Run this command as an admin of the tenant {{ $labels.tenant }}, or ask the cluster's operator to run it. Replace REASON with a few words.
+            {{- if match "[*]" $command }} The command also keeps every other subscription that matches its *, now and later.{{ end }}
+
+            {{ $command }}
+            {{ else }} Ask the cluster's operator for that.{{ end }}
+            3. Do nothing. A cleanup then removes {{ $them }}, and the unread messages cannot be recovered.
+
+            This alert ends within an hour of a use, a keep or the removal.
+            {{- end }}
+          largest_groups: *largest_groups
+          runbook_url: https://runbooks.example.com/tidemark/abandoned.md#tidemarkremovalannounced
           ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&group={{ urlquery $labels.group }}
 
       - alert: TidemarkSubscriptionCountGrowth
@@ -140,7 +214,7 @@ groups:
             {{ if $of_topics }}Make the client unsubscribe when it is done with a topic{{ else }}Give the client a fixed subscription name{{ end }}, and then remove the leftovers.
             {{- end }}
           largest_groups: *largest_groups
-          runbook_url: https://runbooks.example.com/tidemark/abandoned.md#subscription_count_growth
+          runbook_url: https://runbooks.example.com/tidemark/abandoned.md#tidemarksubscriptioncountgrowth
           ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule=subscription_count_growth&namespace={{ urlquery $labels.pulsar_namespace }}&topic={{ urlquery $labels.topic }}&group={{ urlquery $labels.group }}
 
       # Such a subscription is in no group, so no alert offers its removal. There is no size floor, because a running
@@ -276,7 +350,7 @@ groups:
             Delayed messages for {{ $labels.subscription }} on {{ $labels.topic }} expired before delivery.
           description: >-
             The expired messages cannot be recovered. Raise the TTL above the longest delivery delay.
-          runbook_url: https://runbooks.example.com/tidemark/policies.md#delayed_outlives_ttl
+          runbook_url: https://runbooks.example.com/tidemark/policies.md#tidemarkdelayedmessageslost
           ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
 
       - alert: TidemarkBacklogQuota
@@ -333,7 +407,7 @@ groups:
             The disks also hold {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B
             of {{ . | first | label "part" }} data.{{ end }}
             {{- end }}
-          runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_growth_flat_traffic
+          runbook_url: https://runbooks.example.com/tidemark/bookies.md#tidemarkdiskgrowthflattraffic
           ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule=disk_growth_flat_traffic
 
       # The ticket. It stays open while the page fires.
@@ -367,7 +441,7 @@ groups:
             {{- with . | first | label "bookie" }}{{ if ne . $first }}, on bookie {{ . }}{{ end }}{{ end }}.{{ end }}
             {{- end }}
           largest_disk_use: *largest_disk_use
-          runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
+          runbook_url: https://runbooks.example.com/tidemark/bookies.md#tidemarkdiskfullforecast
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&rule=disk_full_forecast
 
       # The page. When a bookie becomes read-only, TidemarkBookieReadOnly pages, and this alert covers the other bookies.
@@ -395,7 +469,7 @@ groups:
             {{- end }}
           description: *disk_outlook
           largest_disk_use: *largest_disk_use
-          runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
+          runbook_url: https://runbooks.example.com/tidemark/bookies.md#tidemarkdiskfullsoon
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&rule=disk_full_forecast
 
       - alert: TidemarkReclaimStuck
@@ -413,7 +487,7 @@ groups:
             {{ if eq $labels.cause "collector_stopped" }}Its garbage collector has stopped. Restart the bookie, and then force a compaction.
             {{- else }}The disk is nearly full, which suspends compaction. Force a compaction.{{ end }}
             {{- end }}
-          runbook_url: https://runbooks.example.com/tidemark/bookies.md#reclaim_stuck
+          runbook_url: https://runbooks.example.com/tidemark/bookies.md#tidemarkreclaimstuck
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
       - alert: TidemarkCompactionSuspended
@@ -449,7 +523,7 @@ groups:
             The ledgers use bookie disk space, and Pulsar will never delete them. The finding lists their IDs and
             total size.
             {{- end }}
-          runbook_url: https://runbooks.example.com/tidemark/storage.md#orphan_ledgers
+          runbook_url: https://runbooks.example.com/tidemark/storage.md#tidemarkorphanledgers
           ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule={{ urlquery $labels.rule }}
 
       - alert: TidemarkReadCacheThrash
@@ -466,7 +540,7 @@ groups:
             {{ if $value -}}
             Entries are evicted before they are read. The extra disk reads slow down consumers that are catching up.
             {{- end }}
-          runbook_url: https://runbooks.example.com/tidemark/bookies.md#read_cache_thrash
+          runbook_url: https://runbooks.example.com/tidemark/bookies.md#tidemarkreadcachethrash
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
       # TidemarkReadsFail reports a bookie that only does not respond to Tidemark.
@@ -516,7 +590,7 @@ groups:
             {{- else }}Topics cannot create ledgers. Producers fail or hang, and brokers cannot trim old data.{{ end }}
             {{- end }}
           largest_disk_use: *largest_disk_use
-          runbook_url: https://runbooks.example.com/tidemark/bookies.md#writable_bookies_low
+          runbook_url: https://runbooks.example.com/tidemark/bookies.md#tidemarkwritesfail
           ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule={{ urlquery $labels.rule }}&topic={{ urlquery $labels.topic }}
 
       - alert: TidemarkBookieReadOnly
@@ -538,7 +612,7 @@ groups:
             bookies are writable than the ensemble size.
             {{- end }}
           largest_disk_use: *largest_disk_use
-          runbook_url: https://runbooks.example.com/tidemark/bookies.md#bookie_read_only
+          runbook_url: https://runbooks.example.com/tidemark/bookies.md#tidemarkbookiereadonly
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
       - alert: TidemarkAdminApiStall
@@ -553,7 +627,7 @@ groups:
             {{- else }}The metadata store of cluster {{ $labels.pulsar_cluster }} appears to have gone down.{{ end }}
           description: >-
             Client lookups may be affected too. Findings for the affected topics may be out of date.
-          runbook_url: https://runbooks.example.com/tidemark/daemon.md#admin_api_stall
+          runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkadminapistall
           ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule=admin_api_stall&subject={{ urlquery $labels.broker }}
 
   - name: tidemark-health

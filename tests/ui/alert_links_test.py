@@ -21,8 +21,8 @@ FINDING_ALERTS = [name for name, alert in ALERTS.items() if alert["group"] == "t
 
 def rules_of(name):
     """Returns the rules whose findings fire the alert."""
-    if name in ("TidemarkSubscriptionAbandoned", "TidemarkPartitionsUnread"):  # They read no finding.
-        return ["abandoned", "suspect"]
+    if name in ("TidemarkSubscriptionAbandoned", "TidemarkRemovalAnnounced", "TidemarkPartitionsUnread"):
+        return ["abandoned", "suspect"]  # These alerts read no finding.
     return "|".join(re.findall(r'rule=~?"(.*?)"', ALERTS[name]["expr"])).split("|")
 
 

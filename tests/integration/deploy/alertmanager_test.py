@@ -40,6 +40,16 @@ def test_flat_traffic_ticket_repeats_no_more_often_than_its_leak():
         ("TidemarkSubscriptionAbandoned", "tenant=shop", "team-shop"),
         ("TidemarkSubscriptionAbandoned", "tenant=analytics", "team-data"),
         ("TidemarkSubscriptionAbandoned", "tenant=other", "platform"),
+        *(
+            (alert, labels, receiver)
+            for alert in ("TidemarkSubscriptionAbandoned", "TidemarkRemovalAnnounced")
+            for labels, receiver in [
+                ("tenant=shop subscription_owner=team-data", "team-data"),
+                ("tenant=shop subscription_owner=unlisted", "team-shop"),
+                ("tenant=other subscription_owner=unlisted", "platform"),
+            ]
+        ),
+        ("TidemarkRemovalAnnounced", "tenant=iot", "team-data"),
         ("TidemarkPartitionsUnread", "tenant=shop", "team-shop"),
         ("TidemarkBacklogQuota", "tenant=iot", "team-data"),
         ("TidemarkCursorFault", "tenant=shop", "platform"),
@@ -67,7 +77,7 @@ def test_alert_reaches_the_receivers_for_its_name_severity_and_tenant(alert, lab
             f"--verify.receivers={receivers}",
             f"alertname={alert}",
             f"severity={ALERTS[alert]['labels']['severity']}",
-            label,
+            *label.split(),
         ],
         check=True,
     )

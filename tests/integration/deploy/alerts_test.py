@@ -56,6 +56,7 @@ FAULT_ALERTS = [
     ),
     ("TidemarkDataNotDeleted", "platform", {"rule": "expiration_ineffective", "pulsar_namespace": "acme/archive"}),
     ("TidemarkPartitionsUnread", "platform", {"subscription": "etl"}),
+    ("TidemarkRemovalAnnounced", "platform", {"group": "export"}),
     ("TidemarkCompactionSuspended", "platform", {}),
     ("TidemarkReadsFail", "platform", {}),
     ("TidemarkDiskFullSoon", "pager", {}),

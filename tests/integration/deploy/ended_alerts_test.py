@@ -5,6 +5,7 @@ import re
 import pytest
 from alert_rules import ALERTS, check, ever_fired, rendered, series
 from rules_test import (
+    ANNOUNCED,
     BOOKIE,
     COUNT_GROWTH,
     CUMULATIVE,
@@ -15,6 +16,7 @@ from rules_test import (
     GROWTH,
     LEAK,
     NAMESPACE,
+    NOTICE,
     TOPIC,
     UNREAD,
 )
@@ -62,6 +64,7 @@ CAUSES = [
     ("TidemarkDiskGrowthFlatTraffic", finding(severity="warning", cause="pinned", **GROWTH)),
     ("TidemarkDiskFullForecast", finding(severity="warning", **FORECAST)),
     ("TidemarkDiskFullSoon", finding(severity="critical", **FORECAST)),
+    ("TidemarkRemovalAnnounced", [series(ANNOUNCED, f"3{UNTIL_70}", **NOTICE)]),
     ("TidemarkPartitionsUnread", [series(UNREAD, f"2{UNTIL_70}", subscription="billing", partitions="2,3", **TOPIC)]),
     (
         "TidemarkSubscriptionAbandoned",

@@ -78,6 +78,7 @@ def faulty_topics():
         UnpersistedTopic("payments", Subscription("billing", backlog=150), first_ledger=120),
         Topic("events-partition-0", Subscription("etl", consumers=1), first_ledger=170),
         Topic("events-partition-1", Subscription("etl", backlog=120, idle_days=30), first_ledger=180),
+        Topic("invoices", Subscription("export", backlog=120, idle_days=30), first_ledger=190),
         Topic("weather", PeriodicSubscription("forecast", backlog=120), first_ledger=140, ns=PERIODIC),
         UnloadedTopic("year-2019", Subscription("loader", backlog=50), first_ledger=150, ns=ARCHIVE, parked=True),
         Topic(
@@ -128,6 +129,9 @@ class FaultyCluster(contextlib.ExitStack):
         self.folder = self.enter_context(Folder())
         self.state = self.folder.path / "state-0"
         self.faulty = self.enter_context(Broker(faulty_topics(), cluster="faulty"))
+        self.faulty.properties[NAMESPACE] = {
+            "tidemark.notice:faulty:*:export": f"{iso(time.time() + 30 * DAY)} announced {iso(time.time())}"
+        }
         self.faulty.loaded = [topic.local for topic in self.faulty.topics if not topic.parked]
         for ns, minutes in ((PERIODIC, 1), (ARCHIVE, 1440)):
             self.faulty.override(

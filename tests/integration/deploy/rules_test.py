@@ -197,6 +197,7 @@ SCRAPED = [series("up", "1x200"), series("tidemark_build_info", "1x200")]
 RUNNING = [*SCRAPED, series("tidemark_up", "1x200")]
 GB = 10**9
 LEAK = GROUP | {"subscription_owner": "payments"}
+NOTICE, ANNOUNCED = LEAK | {"due": "2027-01-23T05:00:00Z"}, "tidemark_notice_subscriptions"
 FORECAST = BOOKIE | {"rule": "disk_full_forecast"}
 DISK_FULL = "When a ledger or index disk is full, the bookie becomes read-only or fails."
 UNKNOWN_USE = "The size of the topic data is unknown."
@@ -303,6 +304,20 @@ SCENARIOS = {
         range(15, 71),
         [14],
         [*moving("tidemark_group_subscriptions", 15, state="abandoned", **LEAK), *moving(CUMULATIVE, GB, **LEAK)],
+    ),
+    "a notice survives failed scrapes, and has no size floor": (
+        "TidemarkRemovalAnnounced",
+        NOTICE,
+        [15, 71, 114],
+        [14, 117],
+        [series(ANNOUNCED, with_gaps(3), **NOTICE), series(CUMULATIVE, "0x80", **LEAK)],
+    ),
+    "a notice survives a restart of 22 minutes under another address": (
+        "TidemarkRemovalAnnounced",
+        NOTICE,
+        range(15, 121),
+        [14],
+        [series(ANNOUNCED, "3x40 stale", **NOTICE), series(ANNOUNCED, "_x63 3x60", instance="b", **NOTICE)],
     ),
     "unread partitions stay one alert when their list changes": (
         "TidemarkPartitionsUnread",
@@ -1187,17 +1202,16 @@ def test_every_alert_links_to_a_runbook_entry_that_covers_its_rules():
     pages = set(RUNBOOKS.glob("*.md")) - {RUNBOOKS / "README.md"}
     entries, headings = {}, []
     for page in pages:
-        # An entry can have a second anchor, which the links of released alerts use.
-        parts = re.split(r'\n(?:<a id="(\w+)"></a>\n\n)?## (.*)', page.read_text())
-        for anchor, heading, text in zip(parts[1::3], parts[2::3], parts[3::3]):
+        parts = re.split(r"\n## (.*)", page.read_text())
+        for heading, text in zip(parts[1::2], parts[2::2]):
             headings.append(heading)
-            entries |= {f"{page.name}#{name}": heading + text for name in (anchor, heading.lower()) if name}
+            entries[f"{page.name}#{heading.lower()}"] = text
         assert f"]({page.name})" in (RUNBOOKS / "README.md").read_text()
     assert sorted(headings) == sorted(ALERTS)
     critical = re.findall(r"`(Tidemark\w+)`", (RUNBOOKS / "README.md").read_text())
     for alert, rule in ALERTS.items():
         _, link = rule["annotations"]["runbook_url"].split(RUNBOOK_BASE)
-        assert alert in entries[link]
+        assert link.endswith(f"#{alert.lower()}") and link in entries
         assert all(name in entries[link] for owner, name, *_ in FINDING_ALERTS if owner == alert), alert
         assert rule["labels"]["severity"] == ("critical" if alert in critical else "warning"), alert
 
