@@ -86,8 +86,8 @@ int run(const ServeArguments& arguments) {
     log::warning("state", "History is not saved and will be lost on restart. Pass --state DIR or set state.path.");
   io.run();
   // Service shutdown has already waited for the state files to be written. Exit without running destructors, which
-  // could block on a running rule evaluation or a hung disk.
-  std::fflush(nullptr);
+  // could block on a running rule evaluation or a hung disk. Flushing every stream would wait for a hung reload.
+  std::fflush(stdout);
   // std::_Exit() also skips the exit handler that checks for leaks.
   if (__lsan_do_leak_check != nullptr) __lsan_do_leak_check();
   std::_Exit(service.failed() ? kUnreachable : kClean);
