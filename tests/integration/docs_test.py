@@ -76,7 +76,7 @@ def test_pages_that_the_sources_name_exist(folder):
 
 def test_pages_that_a_release_names_exist():
     released = (ROOT / "tests/data/released/doc_links.txt").read_text()
-    assert "docs/runbooks/storage.md#orphan_ledgers" in released
+    assert "docs/runbooks/storage.md#tidemarkdatanotdeleted" in released
     assert dead_references(released) == []
 
 
