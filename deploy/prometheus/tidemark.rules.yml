@@ -130,11 +130,13 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#tidemarksubscriptionabandoned
           ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&group={{ urlquery $labels.group }}
 
-      # The namespaces that a new daemon is still reading. There, a missing notice may not have been read yet.
-      - record: namespace:tidemark_topics:first_pass
+      # The namespaces in which a missing notice may only be unread: a new daemon is still reading their topics, or
+      # requests for policies fail. The storage metric is absent during the first pass.
+      - record: namespace:tidemark_topics:notices_unknown
         expr: |
           group by (pulsar_cluster, pulsar_namespace) (
             tidemark_topics{state="pending"} > 0 unless on (pulsar_cluster, pulsar_namespace) tidemark_namespace_storage_bytes
+            or tidemark_topics and on (pulsar_cluster) tidemark_discovery_requests_failing{endpoint="policies"} > 0
           )
 
       # One alert per group, owner and date, so a later notice notifies again. There is no size floor, because the owner
@@ -143,7 +145,7 @@ groups:
         expr: |
           max by (pulsar_cluster, tenant, pulsar_namespace, group, subscription_owner, due) (tidemark_notice_subscriptions
             or 0 * last_over_time(tidemark_notice_subscriptions[5m]) and on (pulsar_cluster) cluster:tidemark_up:complete
-              unless on (pulsar_cluster, pulsar_namespace) namespace:tidemark_topics:first_pass
+              unless on (pulsar_cluster, pulsar_namespace) namespace:tidemark_topics:notices_unknown
             or last_over_time(tidemark_notice_subscriptions[5m])
           )
         for: 15m # The same as TidemarkSubscriptionAbandoned, so that they share a notification.

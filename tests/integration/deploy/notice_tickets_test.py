@@ -96,14 +96,22 @@ def test_ticket_lists_only_the_members_that_remain(tmp_path):
     assert "pod-0" not in description_at(tmp_path, before + after, 30)
 
 
-def test_ticket_keeps_its_text_while_a_new_daemon_starts_and_reads_the_topics(tmp_path):
-    """The daemon is down from minute 30, and reads the topics from minute 32 to 50."""
+@pytest.mark.parametrize(
+    ("metric", "labels"),
+    [
+        pytest.param("tidemark_topics", NAMESPACE | {"state": "pending"}, id="topics"),
+        pytest.param("tidemark_discovery_requests_failing", {"endpoint": "policies"}, id="policies"),
+    ],
+)
+def test_ticket_keeps_its_text_until_a_new_daemon_has_read_the_cluster(tmp_path, metric, labels):
+    """The daemon is down from minute 30, and starts at minute 32. It finds the notice at minute 50."""
     inputs = [
         *notice_series("x29 stale"),
         *(item | {"values": "_x50 " + item["values"]} for item in notice_series(instance="b")),
         series("tidemark_up", "_x32 1x60", instance="b"),
         series("tidemark_shards", "_x32 1x60", instance="b", shard="0"),
-        series("tidemark_topics", "_x32 9x17 0x40", instance="b", state="pending", **NAMESPACE),
+        series("tidemark_topics", "_x32 9x60", instance="b", state="listed", **NAMESPACE),
+        series(metric, "_x32 9x17 0x40", instance="b", **labels),
     ]
     tickets = rendered(tmp_path, inputs, [ALERT], range(29, 55))
     assert [ticket.texts for ticket in tickets] == [tickets[0].texts] * 26
