@@ -233,7 +233,15 @@ void check_group_option(const Scanned& scan, Reached& reached) {
   const auto listed_by = [&](const std::string& command) { return members_of(scan.plan_of(command), {}); };
   const auto inactive = listed_by("tidemark plan --group web-*");
   const auto with_idle = listed_by("tidemark plan --group web-* --include-idle");
-  CHECK(inactive == members_of(scan.plan_of("tidemark plan"), "web-*"));
+  const plan::Plan whole = scan.plan_of("tidemark plan");
+  auto by_default = members_of(whole, "web-*");
+  CHECK(std::ranges::includes(inactive, by_default));
+  // A reader can need the ledgers that all removals free together, but none that the group's removal frees.
+  for (const plan::SkippedSubscription& one : whole.skipped) {
+    if (one.reason.ends_with(descriptor_of(model::Protection::kReader).reason))
+      by_default.emplace(model::without_partition(one.topic), one.subscription);
+  }
+  CHECK(std::ranges::includes(by_default, inactive));
   CHECK(with_idle == listed_by("tidemark plan --subscription web-{id}"));
   reached["idle member"] += with_idle.size() > inactive.size() ? 1 : 0;
   for (const std::string topic : {"acme/orders/orders", "acme/carts/carts"}) {
