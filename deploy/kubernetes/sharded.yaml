@@ -7,7 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.2.0
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -16,7 +16,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.2.0
 data:
   tidemark.yml: |
     clusters:
@@ -38,7 +38,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.2.0
 spec:
   clusterIP: None
   selector:
@@ -57,7 +57,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.2.0
 spec:
   type: ClusterIP
   selector:
@@ -77,7 +77,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.2.0
 spec:
   type: ClusterIP
   selector:
@@ -97,7 +97,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.2.0
 spec:
   type: ClusterIP
   selector:
@@ -117,7 +117,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.2.0
 spec:
   serviceName: tidemark
   # One pod per shard. Do not scale it by hand: two replicas of one instance would count every subscription twice.
@@ -159,7 +159,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           terminationMessagePolicy: FallbackToLogsOnError
-          image: "registry.example.com/tidemark:1.0.0"
+          image: "registry.example.com/tidemark:1.2.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:

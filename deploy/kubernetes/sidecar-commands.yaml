@@ -9,7 +9,7 @@ spec:
   terminationGracePeriodSeconds: 1 # as process 1, sleep ignores SIGTERM
   containers:
     - name: tidemark
-      image: registry.example.com/tidemark:1.0.0
+      image: registry.example.com/tidemark:1.2.0
       imagePullPolicy: IfNotPresent
       command: [sleep, "2147483647"]
       workingDir: /var/lib/tidemark

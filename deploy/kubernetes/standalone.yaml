@@ -74,7 +74,7 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /pulsar/data}
         - name: tidemark
-          image: registry.example.com/tidemark:1.0.0
+          image: registry.example.com/tidemark:1.2.0
           args: [serve, --config, /etc/tidemark/tidemark.yml]
           workingDir: /var/lib/tidemark
           ports:

@@ -73,7 +73,7 @@ victoria-metrics-k8s-stack:
 broker:
   initContainers:
     - name: tidemark
-      image: registry.example.com/tidemark:1.0.0
+      image: registry.example.com/tidemark:1.2.0
       imagePullPolicy: IfNotPresent
       restartPolicy: Always
       workingDir: /var/lib/tidemark
