@@ -121,8 +121,7 @@ std::optional<Explained> explain_removed_matches(const results::Evaluation& eval
   const std::string plain_glob = model::has_placeholder(glob) ? model::group_name_with_stars(glob) : glob;
   if (plain_glob == "*" && glob != "*") return std::nullopt;
   const results::Filter place{.ns = ns, .topic = topic};
-  std::vector<model::RemovedCursor> removed;
-  std::ranges::copy_if(evaluation.removed, std::back_inserter(removed), [&](const model::RemovedCursor& cursor) {
+  const std::vector<model::RemovedCursor> removed = evaluation.find_removed([&](const model::RemovedCursor& cursor) {
     const bool has_name = report::escape_unprintable(cursor.cursor) == glob ||
                           model::glob_matches(plain_glob, cursor.cursor, /*group=*/{});
     return has_name && place.matches_topic(cursor.topic);
