@@ -7,19 +7,21 @@
 #include <string_view>
 #include <tuple>
 
+#include "report/notice.h"
+
 namespace tidemark::web {
 namespace {
 
 // If the finding reports a subscription's state, the result has that subscription's name pattern and notice.
-FindingGroup make_single_finding_group(const results::Evaluation& evaluation, const model::Finding& finding) {
+FindingGroup make_single_finding_group(const results::Evaluation& evaluation, const model::Finding& finding,
+                                       report::NoticeDates& notices) {
   FindingGroup group{.largest = &finding, .pattern = {}, .pinned_bytes = finding.pinned_bytes};
   if (!finding.is_state()) return group;
   const results::TopicPtr topic = evaluation.find_topic(finding.topic.value());
   const model::CursorVerdict* cursor = topic->find(finding.cursor.value());
   if (cursor == nullptr) return group;
   group.pattern = results::group_of(*cursor);
-  if (cursor->notice_due_ms)
-    group.notice_due_ms = evaluation.find_subscription(results::topic_of(*cursor), cursor->cursor)->notice_due_ms;
+  group.notice_due_ms = notices.of(*cursor);
   return group;
 }
 
@@ -51,8 +53,9 @@ std::vector<FindingGroup> finding_groups(const results::Evaluation& evaluation,
                                          const std::function<bool(const model::Finding&)>& matches) {
   std::vector<FindingGroup> groups;
   groups.reserve(evaluation.findings.size());  // reallocating the vector would double the peak memory
+  report::NoticeDates notices(evaluation);
   for (const auto& finding : evaluation.findings | std::views::filter(matches))
-    groups.push_back(make_single_finding_group(evaluation, finding));
+    groups.push_back(make_single_finding_group(evaluation, finding, notices));
   std::ranges::sort(groups, {}, [](const FindingGroup& one) {
     return std::tuple(make_finding_group_key(one), std::tie(one.largest->topic), -one.pinned_bytes, one.largest);
   });
