@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "cleanup/namespace_properties.h"
@@ -151,7 +152,9 @@ std::optional<Moment> ClusterReader::prove_no_topic_policies(const std::string& 
   const Scheduler::Section section(api_.scheduler(), known.is_reading_change_events);
   const Moment start = now();
   if (!known.may_have_topic_policies && !known.without_topic_policies.is_fresh(start)) {
-    known.may_have_topic_policies = !read_lack_of_topic_policies(ns);
+    // A namespace with topic policies needs only the first request. After a proof, the next one probably needs all.
+    const bool has_passed_before = known.without_topic_policies_at.time != Moment().time;
+    known.may_have_topic_policies = !read_lack_of_topic_policies(ns, has_passed_before);
     known.without_topic_policies_at = start;
     known.without_topic_policies.record_read(start, now());
   }
@@ -160,23 +163,33 @@ std::optional<Moment> ClusterReader::prove_no_topic_policies(const std::string& 
 }
 
 // Pulsar stores all topic policies of a namespace in __change_events.
-bool ClusterReader::read_lack_of_topic_policies(const std::string& ns) {
+bool ClusterReader::read_lack_of_topic_policies(const std::string& ns, bool reads_at_once) {
   const std::string topic = change_events_of(ns);
-  const Result<pulsar::InternalStats> stats =
-      api_.read(pulsar::internal_stats_path(topic), pulsar::decode_internal_stats);
-  if (!stats || !pulsar::is_empty(*stats)) return false;
+  const auto is_empty = [&] {
+    const auto stats = api_.read(pulsar::internal_stats_path(topic), pulsar::decode_internal_stats);
+    return stats && pulsar::is_empty(*stats);
+  };
   // If a partitioned topic has the same name, the policies are there.
-  const Reply partitions = api_.get(pulsar::partitions_path(topic));
-  if (!partitions.is_not_found_by_pulsar) {
-    const auto metadata = pulsar::decode_partitions(partitions.body);
-    if (!partitions.ok() || !metadata || metadata->partitions > 0) return false;
-  }
+  const auto has_no_partitions = [&] {
+    const Reply reply = api_.get(pulsar::partitions_path(topic));
+    if (!reply.ok()) return reply.is_not_found_by_pulsar;
+    const auto metadata = pulsar::decode_partitions(reply.body);
+    return metadata && metadata->partitions == 0;
+  };
   // An operator can change the defaults while the broker runs.
-  Result<model::BrokerDefaults> defaults =
-      api_.read(pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration), pulsar::decode_runtime_configuration);
-  if (!defaults || defaults->cluster != settings_.defaults.cluster) return false;
-  settings_.defaults = std::move(*defaults);
-  return true;
+  const auto refresh_defaults = [&] {
+    Result<model::BrokerDefaults> defaults =
+        api_.read(pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration), pulsar::decode_runtime_configuration);
+    if (!defaults || defaults->cluster != settings_.defaults.cluster) return false;
+    settings_.defaults = std::move(*defaults);
+    return true;
+  };
+  const std::vector<std::function<bool()>> steps{is_empty, has_no_partitions, refresh_defaults};
+  bool is_proven = true;
+  api_.scheduler().for_each(steps.size(), reads_at_once ? steps.size() : 1, [&](std::size_t i) {
+    if (is_proven && !steps[i]()) is_proven = false;
+  });
+  return is_proven;
 }
 
 Result<std::set<std::string>> ClusterReader::read_topic_list(const std::string& ns) {

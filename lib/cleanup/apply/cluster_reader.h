@@ -80,7 +80,7 @@ class ClusterReader {
   };
 
   void load_change_events(const std::string& ns);
-  bool read_lack_of_topic_policies(const std::string& ns);
+  bool read_lack_of_topic_policies(const std::string& ns, bool reads_at_once);
   TopicMetadata to_topic_metadata(const std::string& topic, const Reply& reply);
   Result<void> read_broker_settings();
   Result<void> verify_cluster_by_topic_creation(const plan::Plan& plan, const NamespaceSelection& namespaces,

@@ -16,17 +16,23 @@ std::size_t TopicOrder::max_topics() const {
 bool TopicOrder::may_start(std::size_t topic, std::size_t limit) const {
   constexpr std::size_t kSingleRemovals = 3;
   constexpr std::size_t kTopicsPerRemoval = 4;
+  constexpr std::size_t kPartitionsPerRequest = 3;
   if (topic != next_) return false;
   if (running_.empty()) return true;
   if (removals_ < kSingleRemovals || std::ranges::any_of(std::views::values(running_), &Topic::has_question))
     return false;
+  std::size_t partitions = 0;
+  for (const Topic& running : std::views::values(running_)) partitions += running.partitions;
+  if (partitions >= kPartitionsPerRequest * limit) return false;
   return running_.size() < std::min({limit, max_topics(), kTopicsPerRemoval * (removals_ - kSingleRemovals + 1)});
 }
 
 void TopicOrder::start(std::size_t topic, const plan::Removals& removals) {
   Topic started;
-  for (const plan::PlannedRemoval* removal : removals)
+  for (const plan::PlannedRemoval* removal : removals) {
     started.names.emplace(two_part_namespace_of(removal->topic), removal->subscription);
+    started.partitions = std::max(started.partitions, removal->cursors.size());
+  }
   const auto is_shared = [&](const auto& name) { return started.names.contains(name); };
   for (const auto& [index, earlier] : running_) {
     if (std::ranges::any_of(earlier.names, is_shared)) started.earlier_namesakes.insert(index);

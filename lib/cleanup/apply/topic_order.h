@@ -26,7 +26,8 @@ class TopicOrder {
   std::size_t max_topics() const;
 
   // `limit` is the number of requests that may be in flight. The first three removals overlap with no other topic, so
-  // that a denied or refused DELETE is seen before the next one.
+  // that a denied or refused DELETE is seen before the next one. Topics with many partitions leave room for fewer
+  // others, so that their checks do not wait for each other's requests.
   bool may_start(std::size_t topic, std::size_t limit) const;
   // `removals` must outlive the call of finish().
   void start(std::size_t topic, const plan::Removals& removals);
@@ -52,6 +53,7 @@ class TopicOrder {
   struct Topic {
     std::set<std::size_t> earlier_namesakes;  // the topics with one of its names that were running at its start
     std::set<std::pair<std::string_view, std::string_view>> names;  // with their namespace
+    std::size_t partitions = 1;
     Stage stage = Stage::kPreparing;
     Time check_began = {};
     bool has_question = false;

@@ -46,6 +46,16 @@ TEST_CASE("topics start in order, and overlap only after three removals") {
   CHECK_FALSE(order.may_start(2, kLimit));
 }
 
+TEST_CASE("a topic with many partitions leaves no room for another") {
+  PlannedRemoval removal = removal_of("acme/shop/orders", "audit");
+  removal.cursors.resize(3 * kLimit);
+  TopicOrder order(10ms);
+  for (int removals = 0; removals < 3; ++removals) order.count_removal();
+  order.start(0, {&removal});
+  CHECK_FALSE(order.may_start(1, kLimit));
+  CHECK(order.may_start(1, kLimit + 1));
+}
+
 TEST_CASE("a topic waits only for the checks of earlier topics with one of its names") {
   const PlannedRemoval first = removal_of("acme/shop/invoices", "close");
   const PlannedRemoval namesake = removal_of("acme/shop/refunds", "close");
