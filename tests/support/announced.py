@@ -6,7 +6,7 @@ import time
 from support.fake_broker import CLUSTER, DAY, NAMESPACE, Subscription, Topic
 
 DUE = int(time.time()) + 30 * DAY
-WEB = [f"web-6tqg7r5tvm-b000{number}" for number in range(3)]
+WEB = ["web-6tqg7r5tvm-blgsd", "web-6tqg7r5tvm-x2k4p", "web-6tqg7r5tvm-zq9fd"]
 
 
 def utc(seconds):
