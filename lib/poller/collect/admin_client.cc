@@ -357,9 +357,13 @@ asio::awaitable<Attempt> AdminClient::send_to_first_server(const Call* call, Att
     call->on_attempt();
     Attempt attempt = co_await send_once(call->request, direct, sink);
     // If the owner has stopped, the configured URL knows the new one. A DELETE must closely follow its guards, so it
-    // goes there only if the connection has failed at once.
-    const bool is_in_time = call->method == http::Method::kGet || attempt.took < std::chrono::seconds{1};
-    if (attempt.head || !attempt.connect_failed || !is_in_time) co_return attempt;
+    // goes there only if it was not sent, and the connection has failed at once.
+    if (attempt.head) co_return attempt;
+    const bool tries_url = call->method == http::Method::kGet
+                               ? attempt.connect_failed || attempt.head.error().code() == Errc::kNetwork ||
+                                     attempt.head.error().code() == Errc::kTruncated
+                               : attempt.connect_failed && attempt.took < std::chrono::seconds{1};
+    if (!tries_url) co_return attempt;
   }
   call->on_attempt();
   co_return co_await send_once(call->request, options, sink);
