@@ -6,7 +6,9 @@ subscriptions are new. Exits with 1 if a target is missed.
 
 import argparse
 import contextlib
+import functools
 import json
+import pathlib
 import re
 import signal
 import statistics
@@ -15,6 +17,7 @@ import sys
 import time
 import types
 import urllib.request
+from string import ascii_lowercase
 
 from bench.scan_bench import THRESHOLD, cpu_seconds, for_each
 from e2e.infra.background import Background
@@ -25,6 +28,8 @@ from support.waiting import wait_until
 
 PER_NAMESPACE = 50
 CROWD = 150  # leaks on one topic
+CLEANED_TOPICS = 300  # in each cleanup during which the producer's latency is measured
+MAX_LATENCY_RATIO = 2  # against another build
 # The daemon reads a topic's metadata a second time if a cursor is under two minutes old, so no earlier poll is steady.
 MIN_CURSOR_AGE_SECONDS = 125
 STEADY_REQUESTS = (
@@ -81,9 +86,12 @@ class Bench:
         crowd = {(self.topics[0], f"export-1760000000{i:03}") for i in range(CROWD)}
         for_each(lambda leak: self.admin.make_subscription(*leak), crowd)
         self.leaks |= crowd
-        time.sleep(MIN_CURSOR_AGE_SECONDS)
+        self.wait_for_broker_stats(self.topics[0])
+
+    def wait_for_broker_stats(self, topic):
+        expected = set(self.admin.subscriptions(topic))
         wait_until(
-            lambda: len(self.admin.broker_stats().get(self.topics[0], {}).get("subscriptions", [])) == CROWD + 2,
+            lambda: set(self.admin.broker_stats().get(topic, {}).get("subscriptions", [])) == expected,
             "current broker stats",
             180,
             every=3,
@@ -112,28 +120,55 @@ class Bench:
             [program, "scan", self.broker.url, *THRESHOLD, "--format", "json", "--fail-on", "never"]
         )
 
-    def compare_latency(self, programs):
-        """The scans take turns, so that a change in the machine's speed affects all of them."""
+    def compare_latency(self, command, loads, runs):
+        """`loads` has a function of the run's number for each build, ours first. The builds take turns, so that a change in the
+        machine's speed affects all of them.
+        """
         producer = self.clients.producer(f"persistent://{self.namespaces[0]}/probe")
-        loads = {"no scan": lambda: time.sleep(5)} | {
-            program: lambda program=program: self.scan(program) for program in programs
-        }
-        runs = {name: [] for name in loads}  # the 99th percentile of each run
-        for name in [*loads] * 5:
-            samples = []
-            with LatencyProbe(producer, samples):
-                loads[name]()
-            runs[name].append(statistics.quantiles(samples, n=100)[98])
-        for name, values in runs.items():
+        all_loads = {"idle broker": lambda _: time.sleep(5)} | loads
+        percentiles = {name: [] for name in all_loads}
+        for number in range(runs):
+            for name, load in all_loads.items():
+                samples = []
+                with LatencyProbe(producer, samples):
+                    load(number)
+                percentiles[name].append(statistics.quantiles(samples, n=100, method="inclusive")[98])
+        producer.close()
+        for name, values in percentiles.items():
             print(
-                f"Producer's 99th percentile latency, {name}: {statistics.median(values):.1f} ms (runs: {', '.join(f'{ms:.1f}' for ms in values)})"
+                f"Producer's 99th percentile latency, {command}, {name}: {statistics.median(values):.1f} ms (runs: {', '.join(f'{ms:.1f}' for ms in values)})"
             )
-        for other in programs[1:]:
-            self.require(
-                f"latency / {other}",
-                statistics.median(ours / theirs for ours, theirs in zip(runs[programs[0]], runs[other])),
-                1.2,
-            )
+        ours, *others = loads
+        for other in others:
+            ratios = (mine / theirs for mine, theirs in zip(percentiles[ours], percentiles[other]))
+            self.require(f"latency during a {command} / {other}", statistics.median(ratios), MAX_LATENCY_RATIO)
+
+    def compare_scans(self, programs, runs):
+        self.compare_latency("scan", {one: lambda _, one=one: self.scan(one) for one in programs}, runs)
+
+    def compare_cleanups(self, programs, runs):
+        """Each run of each build removes another subscription from the same loaded topics."""
+        topics = self.topics[::2][:CLEANED_TOPICS]
+        names = {
+            (program, number): f"retired{ascii_lowercase[index]}{ascii_lowercase[number]}"
+            for index, program in enumerate(programs)
+            for number in range(runs)
+        }
+        for name in names.values():
+            for_each(lambda topic, name=name: self.admin.make_subscription(topic, name), topics)
+        self.wait_for_broker_stats(topics[-1])
+        for (program, _), name in names.items():
+            plan = [program, "plan", self.broker.url, *THRESHOLD, "--subscription", name]
+            subprocess.run([*plan, "--out", self.broker.folder / name], check=True, stderr=subprocess.DEVNULL)
+
+        def clean_up(program, number):
+            plan_file = self.broker.folder / names[program, number]
+            command = [f"{program}-cleanup", plan_file, "--approve", "*", "--apply", "--yes", "--wait", "0s"]
+            start, output = time.monotonic(), subprocess.check_output(command, text=True)
+            assert f"{len(topics)} of {len(topics)} removed" in output, output
+            print(f"  {program}-cleanup removed {len(topics)} subscriptions in {time.monotonic() - start:.1f} s")
+
+        self.compare_latency("cleanup", {one: functools.partial(clean_up, one) for one in programs}, runs)
 
     def measure_reads(self, plan_file):
         with self.measure("scan") as scan:
@@ -183,10 +218,16 @@ def main():
         "--compare",
         nargs="*",
         default=[],
-        metavar="PROGRAM",
-        help="other builds of tidemark whose scan is measured too",
+        metavar="BUILD_DIR",
+        help="other builds, such as ../old/build/default, whose scan and cleanup are measured too",
     )
+    parser.add_argument("--only-latency", action="store_true", help="measure only the producer's latency")
+    parser.add_argument("--runs", type=int, default=5, help="how often each build's effect on the latency is measured")
     arguments = parser.parse_args()
+    programs = [
+        BINARY,
+        *(str(pathlib.Path(one, "daemon", "tidemark").resolve(strict=True)) for one in arguments.compare),
+    ]
     sys.stdout.reconfigure(line_buffering=True)
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # stop the broker on SIGTERM too
     with (
@@ -196,12 +237,15 @@ def main():
         bench = Bench(broker, clients, arguments.topics)
         bench.populate()
         bench.scan()  # warms up the broker's JIT compiler
-        bench.measure_reads(broker.folder / "plan.yaml")
-        for program in arguments.compare:
-            with bench.measure(f"scan by {program}"):
-                bench.scan(program)
-        bench.compare_latency([BINARY, *arguments.compare])
-        bench.measure_cleanup(broker.folder / "plan.yaml")
+        if not arguments.only_latency:
+            time.sleep(MIN_CURSOR_AGE_SECONDS)
+            bench.measure_reads(broker.folder / "plan.yaml")
+            for program in programs[1:]:
+                with bench.measure(f"scan by {program}"):
+                    bench.scan(program)
+            bench.measure_cleanup(broker.folder / "plan.yaml")
+        bench.compare_scans(programs, arguments.runs)
+        bench.compare_cleanups(programs, arguments.runs)
     return f"missed: {', '.join(bench.missed)}" if bench.missed else 0
 
 

@@ -2,6 +2,7 @@
 
 Every topic has three subscriptions and gets one message per interval. On one topic in fifty, a subscription has no consumer.
 Tidemark, a Prometheus that stores all metrics and one that stores only three watch the broker side by side, at the same interval.
+Then the broker's CPU time is measured with nothing attached, with Tidemark's defaults, and with one scrape of /metrics per interval.
 Exits with 1 if one of them misses a leak or reports too many.
 """
 
@@ -12,10 +13,12 @@ import json
 import pathlib
 import re
 import signal
+import statistics
 import subprocess
 import sys
 import time
 import urllib.parse
+import urllib.request
 
 from bench.scan_bench import for_each
 from e2e.infra.client import Admin, Clients, get
@@ -29,6 +32,8 @@ WARM_UP_INTERVALS = 4
 TOPICS_PER_LEAK = 50
 LEAK_RULE = "pulsar_subscription_back_log > 0 and max_over_time(pulsar_subscription_consumers_count[8d]) == 0"
 THREE_METRICS = "pulsar_subscription_back_log|pulsar_subscription_consumers_count|pulsar_storage_size"
+# The broker's threads that serve HTTP and render the metrics, and those of the JIT compiler.
+SERVING_THREADS, COMPILER_THREADS = ("pulsar-web", "prometheus"), ("C1 Compiler", "C2 Compiler")
 BROKER_CONFIG = {
     "managedLedgerMaxEntriesPerLedger": 50_000,
     "retentionCheckIntervalInSeconds": 120,
@@ -46,8 +51,16 @@ class Cost:
 
 def cpu_ms(process):
     """Returns the CPU time of the running threads. /proc/PID/stat counts in steps of 10 ms, which is too coarse."""
-    statistics = pathlib.Path(f"/proc/{process.pid}/task").glob("*/schedstat")
-    return sum(int(file.read_text().split()[0]) for file in statistics) / 1e6
+    return sum(cpu_ms_by_thread(process).values())
+
+
+def cpu_ms_by_thread(process):
+    """Returns the CPU time by (thread ID, thread name)."""
+    used = {}
+    for task in pathlib.Path(f"/proc/{process.pid}/task").iterdir():
+        with contextlib.suppress(OSError):  # the thread has ended
+            used[task.name, (task / "comm").read_text()] = int((task / "schedstat").read_text().split()[0]) / 1e6
+    return used
 
 
 def peak_mb(process):
@@ -130,11 +143,12 @@ class Workload:
         self.consumers += consumers
         self.producers.append(self.clients.producer(topic))
 
-    def run(self, intervals):
+    def run(self, intervals, action=lambda: None):
         start = time.monotonic()
         for interval in range(1, intervals + 1):
             for producer in self.producers:
                 producer.send_async(b"x" * 200, lambda *_: None)
+            action()
             time.sleep(max(0, start + interval * INTERVAL_SECONDS - time.monotonic()))
 
 
@@ -156,11 +170,42 @@ def measure(broker, workload, intervals):
         return {name: Cost(*used[name], *watcher.series_and_leaks()) for name, watcher in watchers.items()}
 
 
+def scrape(broker):
+    request = urllib.request.Request(
+        broker.url + "/metrics/", headers={"Accept-Encoding": "gzip"}
+    )  # as Prometheus asks
+    with urllib.request.urlopen(request) as response:
+        response.read()
+
+
+def print_broker_cpu(name, broker, workload, intervals, action=lambda: None):
+    serving, whole = [], []
+    for _ in range(intervals):
+        before = cpu_ms_by_thread(broker.process)
+        workload.run(1, action)
+        used = [(thread[1], ms - before.get(thread, 0)) for thread, ms in cpu_ms_by_thread(broker.process).items()]
+        serving.append(sum(ms for thread, ms in used if thread.startswith(SERVING_THREADS)))
+        whole.append(sum(ms for thread, ms in used if not thread.startswith(COMPILER_THREADS)))
+    print(
+        f"{name:26}{statistics.median(serving):6.0f} ms of the broker's CPU per interval in its HTTP and metrics threads, "
+        f"{statistics.median(whole):.0f} ms in all but the JIT compiler"
+    )
+
+
+def compare_broker_cpu(broker, workload, intervals):
+    print_broker_cpu("Nothing attached", broker, workload, intervals)
+    with Daemon(broker.url, defaults={"poll.interval": f"{INTERVAL_SECONDS}s"}):
+        workload.run(min(intervals, WARM_UP_INTERVALS))
+        print_broker_cpu("Tidemark's poll", broker, workload, intervals)
+    print_broker_cpu("One scrape of /metrics", broker, workload, intervals, lambda: scrape(broker))
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("version", help="Pulsar version")
     parser.add_argument("--topics", type=int, default=2000)
     parser.add_argument("--intervals", type=int, default=12, help="how many intervals to measure after the warm-up")
+    parser.add_argument("--only-broker-cpu", action="store_true", help="skip the comparison of the watchers")
     arguments = parser.parse_args()
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # stop the broker on SIGTERM too
     subprocess.run(["prometheus", "--version"], check=True)
@@ -169,8 +214,9 @@ def main():
         Clients(broker) as clients,
     ):
         workload = Workload(broker, clients, arguments.topics)
-        costs = measure(broker, workload, arguments.intervals)
-    ours = costs["Tidemark"]
+        costs = {} if arguments.only_broker_cpu else measure(broker, workload, arguments.intervals)
+        compare_broker_cpu(broker, workload, max(1, arguments.intervals // 2))
+    ours = costs.get("Tidemark")
     for name, cost in costs.items():
         print(
             f"{name:26}{cost.cpu_ms:6.0f} ms of CPU per interval ({cost.cpu_ms / ours.cpu_ms:.1f}x), {cost.peak_mb:.0f} MB ({cost.peak_mb / ours.peak_mb:.1f}x), "
