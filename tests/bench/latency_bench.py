@@ -120,7 +120,8 @@ def compare_with_loop(shape):
     if count >= TOPICS // 2:  # The other figures of a few topics would show only the fixed costs.
         yield "speed of scan", reading.round_trips() / scan.round_trips()
         yield "speed of plan", reading.round_trips() / plan.round_trips()
-        yield "reads per topic of --apply --yes", apply.reads() / count
+        if len({make_topic(number).ns for number in range(count)}) == 1:  # Each namespace has requests of its own.
+            yield "reads per topic of --apply --yes", apply.reads() / count
 
 
 def questions():
