@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <functional>
+#include <array>
 #include <utility>
 
 #include "cleanup/namespace_properties.h"
@@ -150,46 +150,40 @@ std::optional<Moment> ClusterReader::prove_no_topic_policies(const std::string& 
   if (settings_.defaults.cluster.empty() || plan::is_three_part_namespace(ns)) return std::nullopt;
   Namespace& known = namespaces_[ns];
   const Scheduler::Section section(api_.scheduler(), known.is_reading_change_events);
+  if (!known.may_have_topic_policies.has_value()) known.may_have_topic_policies = !has_unpartitioned_change_events(ns);
   const Moment start = now();
-  if (!known.may_have_topic_policies && !known.without_topic_policies.is_fresh(start)) {
-    // A namespace with topic policies needs only the first request. After a proof, the next one probably needs all.
-    const bool has_passed_before = known.without_topic_policies_at.time != Moment().time;
-    known.may_have_topic_policies = !read_lack_of_topic_policies(ns, has_passed_before);
+  if (!*known.may_have_topic_policies && !known.without_topic_policies.is_fresh(start)) {
+    known.may_have_topic_policies = !read_lack_of_topic_policies(ns);
     known.without_topic_policies_at = start;
     known.without_topic_policies.record_read(start, now());
   }
-  if (known.may_have_topic_policies) return std::nullopt;
+  if (*known.may_have_topic_policies) return std::nullopt;
   return known.without_topic_policies_at;
 }
 
-// Pulsar stores all topic policies of a namespace in __change_events.
-bool ClusterReader::read_lack_of_topic_policies(const std::string& ns, bool reads_at_once) {
-  const std::string topic = change_events_of(ns);
-  const auto is_empty = [&] {
-    const auto stats = api_.read(pulsar::internal_stats_path(topic), pulsar::decode_internal_stats);
-    return stats && pulsar::is_empty(*stats);
+bool ClusterReader::has_unpartitioned_change_events(const std::string& ns) {
+  if (!topics_by_namespace_.contains(ns) && !read_topic_list(ns)) return false;
+  const std::string name = change_events_of(ns);
+  const std::set<std::string>& topics = topics_by_namespace_.at(ns);
+  const auto is_partition = [&](const std::string& topic) {
+    return topic != name && model::without_partition(topic) == name;
   };
-  // If a partitioned topic has the same name, the policies are there.
-  const auto has_no_partitions = [&] {
-    const Reply reply = api_.get(pulsar::partitions_path(topic));
-    if (!reply.ok()) return reply.is_not_found_by_pulsar;
-    const auto metadata = pulsar::decode_partitions(reply.body);
-    return metadata && metadata->partitions == 0;
-  };
-  // An operator can change the defaults while the broker runs.
-  const auto refresh_defaults = [&] {
-    Result<model::BrokerDefaults> defaults =
-        api_.read(pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration), pulsar::decode_runtime_configuration);
-    if (!defaults || defaults->cluster != settings_.defaults.cluster) return false;
-    settings_.defaults = std::move(*defaults);
-    return true;
-  };
-  const std::vector<std::function<bool()>> steps{is_empty, has_no_partitions, refresh_defaults};
-  bool is_proven = true;
-  api_.scheduler().for_each(steps.size(), reads_at_once ? steps.size() : 1, [&](std::size_t i) {
-    if (is_proven && !steps[i]()) is_proven = false;
-  });
-  return is_proven;
+  return topics.contains(name) && std::ranges::none_of(topics, is_partition);
+}
+
+// Pulsar stores all topic policies of a namespace in __change_events. This also reads the broker's defaults again,
+// because an operator can change them while the broker runs.
+bool ClusterReader::read_lack_of_topic_policies(const std::string& ns) {
+  const std::array paths{pulsar::internal_stats_path(change_events_of(ns)),
+                         pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration)};
+  std::array<Reply, 2> replies;
+  api_.scheduler().for_each(paths.size(), paths.size(), [&](std::size_t i) { replies.at(i) = api_.get(paths.at(i)); });
+  if (!std::ranges::all_of(replies, &Reply::ok)) return false;
+  const Result<pulsar::InternalStats> stats = pulsar::decode_internal_stats(replies.front().body);
+  Result<model::BrokerDefaults> defaults = pulsar::decode_runtime_configuration(replies.back().body);
+  if (!stats || !pulsar::is_empty(*stats) || !defaults || defaults->cluster != settings_.defaults.cluster) return false;
+  settings_.defaults = std::move(*defaults);
+  return true;
 }
 
 Result<std::set<std::string>> ClusterReader::read_topic_list(const std::string& ns) {

@@ -73,14 +73,15 @@ class ClusterReader {
     Policies policies;
     bool is_reading_policies = false;
     bool has_loaded_change_events = false;
-    bool may_have_topic_policies = false;
+    std::optional<bool> may_have_topic_policies;  // once true, it stays true
     Moment without_topic_policies_at;
     Freshness without_topic_policies;
     bool is_reading_change_events = false;
   };
 
   void load_change_events(const std::string& ns);
-  bool read_lack_of_topic_policies(const std::string& ns, bool reads_at_once);
+  bool has_unpartitioned_change_events(const std::string& ns);
+  bool read_lack_of_topic_policies(const std::string& ns);
   TopicMetadata to_topic_metadata(const std::string& topic, const Reply& reply);
   Result<void> read_broker_settings();
   Result<void> verify_cluster_by_topic_creation(const plan::Plan& plan, const NamespaceSelection& namespaces,

@@ -314,12 +314,15 @@ TEST_CASE("the policies of a topic are requested unless its namespace is proven 
                     R"("compactedLedger":{{"ledgerId":-1}}}})",
                     entries));
   };
+  const std::string change_events = Job::in_shop("__change_events");
+  run.cluster.add_topic(change_events);
   respond_with_entries(0);
   bool is_requested = true;
   SECTION("__change_events is empty") { is_requested = false; }
   SECTION("it has had a message") { respond_with_entries(1); }
   SECTION("it cannot be read") { run.cluster.fail("/__change_events/internalStats", 500); }
-  SECTION("it also has partitions") { run.cluster.respond("/__change_events/partitions", R"({"partitions":2})"); }
+  SECTION("it also has partitions") { run.cluster.add_topic(change_events + "-partition-0"); }
+  SECTION("it is not listed") { run.cluster.topics.erase(change_events); }
   SECTION("the broker's defaults are unknown") { run.cluster.fail("/configuration/runtime", 403); }
   CHECK(run.apply().removed == 1);
   CHECK((run.cluster.count_requests("/shadowTopics") > 0) == is_requested);
@@ -586,7 +589,7 @@ TEST_CASE("dry runs read each topic once, and a removal reads no message again")
   REQUIRE(job.reader.connect(job.plan, {}).has_value());
   REQUIRE(read_for_dry_runs(job.plan, job.plan.removals(), job.reader, job.options, observations).has_value());
   CHECK(job.cluster.count_requests("/stats") == 4);
-  CHECK(job.cluster.count_requests("/internalStats") == 4 + 1);  // and __change_events
+  CHECK(job.cluster.count_requests("/internalStats") == 4);
 
   const std::size_t requests = job.cluster.count_requests("");
   job.cluster.steady_now += 1h;
