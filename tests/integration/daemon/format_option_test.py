@@ -14,7 +14,13 @@ def test_check_prints_one_document_with_the_results_of_the_text(broker):
     broker.override(TOPOLOGY["policies"], status=403)
     text, result = run("check", broker.url), run("check", broker.url, "--format", "json")
     [cluster] = result.json()["clusters"]
-    assert (text.code, result.code, result.json()["ok"], cluster["ok"], cluster["reachable"]) == (1, 1, False, False, True)
+    assert (text.code, result.code, result.json()["ok"], cluster["ok"], cluster["reachable"]) == (
+        1,
+        1,
+        False,
+        False,
+        True,
+    )
     [failed] = [check for check in cluster["checks"] if check["status"] == "failed"]
     assert (failed["kind"], failed["name"]) == ("endpoint", "namespace policies")
     assert f"{failed['message']}\n        impact: {failed['impact']}\n" in text.out

@@ -90,7 +90,9 @@ def test_message_keeps_a_name_as_text(broker):
 
 def test_message_names_what_holds_the_data(broker):
     broker.topics = [DailyTopic("orders", gone("export", 12), gone("audit", 20, properties={"owner": "team-hr"}))]
-    assert "A removal frees no space yet. Pulsar also keeps these messages for: audit." in unwrapped(message(broker).out)
+    assert "A removal frees no space yet. Pulsar also keeps these messages for: audit." in unwrapped(
+        message(broker).out
+    )
     broker.topics = [DailyTopic("orders", gone("export"))]
     retention = '{"retention_policies": {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1}}'
     broker.override(TOPOLOGY["policies"], body=retention)
