@@ -490,10 +490,9 @@ def test_explain_prints_the_explanation_of_the_api(cluster):
     assert result.out.startswith(f"abandoned: {topic_name('web')} [{WEB[0]}]\n")
     explanation = cluster.api.get("subscription", topic=topic_name("web"), subscription=WEB[0])["explanation"]
     # Only the daemon has watched the position, and the ages differ by the time between the two runs.
-    timeless = [
-        sentence for sentence in explanation["evidence"] if " ago" not in sentence and "at least" not in sentence
-    ]
-    assert len(timeless) == 4
+    ages = (" ago", "at least", "inactive time")
+    timeless = [sentence for sentence in explanation["evidence"] if not any(age in sentence for age in ages)]
+    assert len(timeless) == 5
     for sentence in timeless + explanation["remedy"]:
         assert sentence in " ".join(result.out.split())
     assert (

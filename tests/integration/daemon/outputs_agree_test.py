@@ -289,7 +289,7 @@ def test_table_has_the_expected_counts_sizes_and_row_order(cluster, command):
         )
         for (topic, name), row in UNGROUPED.items()
     )
-    assert pins(subscriptions) == []
+    assert not any(below.startswith(" ") and "Inactive for" in below for _, below in rows)
 
 
 @pytest.mark.parametrize("source", ["scan", "replay", "serve"])

@@ -10,7 +10,7 @@ import time
 import pytest
 
 from support.daily_topic import DailyTopic
-from support.fake_broker import DAY, NAMESPACE, TOPOLOGY, Subscription, Topic
+from support.fake_broker import DAY, NAMESPACE, Subscription, Topic
 from support.program import Daemon, run
 from support.terminal import on_terminal
 from support.waiting import wait_until
@@ -94,8 +94,7 @@ def test_message_names_what_holds_the_data(broker):
         message(broker).out
     )
     broker.topics = [DailyTopic("orders", gone("export"))]
-    retention = '{"retention_policies": {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1}}'
-    broker.override(TOPOLOGY["policies"], body=retention)
+    broker.topics[0].policies["retention"] = {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1}
     text = message(broker).out
     assert "retention policy keeps" in text and "also keeps" not in text
 
