@@ -194,7 +194,9 @@ void add_config_options(CLI::App& command, ConfigArguments& common) {
       "--verbose,-v", [&common] { common.sets.emplace_back("log.level=debug"); },
       "Log outgoing requests and state changes to standard error");
   add_key_option(command, "--log.level", "LEVEL", "log.level", common,
-                 "Log only messages of this level or higher: debug, info, warning, error or off (default: info)");
+                 "Log only messages of this level or higher: debug, info, warning, error or off (default: info)")
+      // The programs of Prometheus call this level "warn".
+      ->transform([](const std::string& level) { return level == "warn" ? "warning" : level; });
   add_key_option(command, "--log.format", "text|json", "log.format", common, "Format of log messages (default: text)");
 }
 

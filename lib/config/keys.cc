@@ -31,7 +31,6 @@ const Choice<Compression> kCompressionChoices{{{"none", Compression::kNone}, {"g
 const Choice<log::Level> kLogLevelChoices{{{"debug", log::Level::kDebug},
                                            {"info", log::Level::kInfo},
                                            {"warning", log::Level::kWarning},
-                                           {"warn", log::Level::kWarning},
                                            {"error", log::Level::kError},
                                            {"off", log::Level::kOff}}};
 const Choice<log::Format> kLogFormatChoices{{{"text", log::Format::kText}, {"json", log::Format::kJson}}};
