@@ -1,2 +1,2 @@
 # Output formats: JSON, CSV and terminal tables.
-tidemark_library(report DEPS advice base detector model plan LIBS fmt::fmt)
+tidemark_library(report DEPS advice base detector history model plan LIBS fmt::fmt)

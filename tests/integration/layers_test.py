@@ -46,6 +46,7 @@ NETWORK_FILES = (
     "lib/sim/http_",
     "lib/cleanup/admin_api.",
     "lib/cleanup/function_registry.",
+    "lib/cleanup/scheduler.",
     "lib/cleanup/bookies/bookie_api.",
     "lib/cleanup/bookies/bookie_reader.",
 )
