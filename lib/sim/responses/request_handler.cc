@@ -10,6 +10,7 @@
 #include <span>
 #include <vector>
 
+#include "base/json/sax_reader.h"
 #include "base/lookup.h"
 #include "base/url.h"
 #include "sim/responses/responses.h"
@@ -40,6 +41,7 @@ class AdminRequestRouter {
       : world_(world),
         broker_(broker),
         method_(query.method),
+        body_(query.body),
         path_(query.path.substr(0, query.path.find('?'))),
         query_(query.path.substr(path_.size())),
         path_segments_(decoded_path_segments(path_)) {}
@@ -48,7 +50,8 @@ class AdminRequestRouter {
     const bool lists_functions = path_.starts_with("/admin/v3/functions/") || path_.starts_with("/admin/v3/sinks/");
     if (lists_functions && path_segments_.size() == 5) return json_ok_reply("[]");
     if (path_segments_.size() < 3 || path_segments_[0] != "admin" || path_segments_[1] != "v2") return not_found();
-    if (method_ != "GET" && method_ != "HEAD") return delete_subscription();
+    if (method_ != "GET" && method_ != "HEAD")
+      return path_segments_[2] == "namespaces" ? change_properties() : delete_subscription();
     const bool in_namespace = path_segments_[2] == "persistent" && path_segments_.size() >= 5;
     if (in_namespace && !world_.namespaces().contains(namespace_name()))
       return json_error_reply(404, "Namespace not found");
@@ -177,6 +180,19 @@ class AdminRequestRouter {
     return json_ok_reply(internal_info_response(*topic, world_.now()));
   }
 
+  // Handles PUT namespaces/TENANT/NAMESPACE/properties, and DELETE namespaces/TENANT/NAMESPACE/property/KEY.
+  Reply change_properties() {
+    const bool sets = method_ == "PUT" && path_segments_.size() == 6 && path_segments_[5] == "properties";
+    const bool deletes = method_ == "DELETE" && path_segments_.size() == 7 && path_segments_[5] == "property";
+    if (!sets && !deletes) return error_page(405, "Method Not Allowed", path_);
+    if (!world_.namespaces().contains(namespace_name())) return json_error_reply(404, "Namespace not found");
+    auto& properties = world_.ns(namespace_name()).properties;
+    if (deletes) properties.erase(path_segments_[6]);
+    for (const auto& [key, value] : formats::read_flat_object(body_).value_or(formats::FlatObject{}))
+      properties[key] = value;
+    return {204, "", ""};
+  }
+
   // Handles DELETE persistent/TENANT/NAMESPACE/TOPIC/subscription/NAME. Pulsar URL-decodes NAME twice.
   Reply delete_subscription() {
     if (method_ != "DELETE" || path_segments_.size() != 8 || path_segments_[6] != "subscription")
@@ -223,6 +239,7 @@ class AdminRequestRouter {
   World& world_;
   std::size_t broker_;
   std::string_view method_;
+  std::string_view body_;
   std::string_view path_;
   std::string_view query_;
   std::vector<std::string> path_segments_;
