@@ -187,7 +187,10 @@ class Months {
       Life& life = lives_[name];
       life.told_due_ms = verdict.notice_due_ms;
       if (!verdict.notice_due_ms) life.untold_ms = now;
-      if (is_abandoned_or_unused(verdict.state) && !verdict.silence) life.abandoned_ms = life.abandoned_ms.or_else(now);
+      // No plan lists an unused subscription whose name a person chose, so nobody can approve one.
+      if (may_be_scaled_to_zero(verdict)) life.abandoned_ms.reset();
+      if (is_abandoned_or_unused(verdict.state) && is_reclaimable(verdict))
+        life.abandoned_ms = life.abandoned_ms.or_else(now);
       if (is_before(life.abandoned_ms + 2 * (period_ + kNight) + kPollInterval, now))
         fail(name, "was not removed within two periods and two runs");
     }
