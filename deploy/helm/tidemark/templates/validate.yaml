@@ -90,9 +90,9 @@
   {{- end -}}
 {{- end -}}
 {{- $selectors := list "namespace" "topic" "subscription" "group" -}}
-{{- include "tidemark.checkSelectors" (dict "key" "silences" "entries" .Values.config.silences "selectors" (append $selectors "rule")) -}}
+{{- include "tidemark.checkSelectors" (dict "key" "silences" "entries" .Values.config.silences "selectors" (concat $selectors (list "rule" "cluster"))) -}}
 {{- include "tidemark.checkSelectors" (dict "key" "owners" "entries" .Values.config.owners "selectors" (append $selectors "consumer")) -}}
-{{- include "tidemark.checkSelectors" (dict "key" "detect.overrides" "entries" (.Values.config.detect).overrides "selectors" $selectors) -}}
+{{- include "tidemark.checkSelectors" (dict "key" "detect.overrides" "entries" (.Values.config.detect).overrides "selectors" (append $selectors "cluster")) -}}
 
 {{- if include "tidemark.hasCleanup" . -}}
   {{- $cleanup := .Values.cleanup -}}

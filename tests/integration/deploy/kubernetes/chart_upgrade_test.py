@@ -17,6 +17,8 @@ def pod_template(**values):
         {"config": {"silences": [{"subscription": "audit", "reason": "yearly"}, {"rule": "lagging", "reason": "a"}]}},
         {"config": {"owners": [{"consumer": "shop-.*", "owner": "shop"}], "silences": []}},
         {"config": {"detect": {"abandoned_after": "3d", "overrides": [{"group": "a-*", "abandoned_after": "35d"}]}}},
+        {"config": {"silences": [{"cluster": "test", "reason": "a"}]}},
+        {"config": {"detect": {"overrides": [{"cluster": "test", "abandoned_after": "1d"}]}}},
         {"pulsar": {"namespaces": {"exclude": ["shop/vault"]}}},
         {"cleanup": {"enabled": True, "groups": ["a-*"], "pulsar": {"tokenSecret": {"name": "writer"}}}},
     ],
