@@ -174,12 +174,13 @@ def test_frees_bytes_leaves_out_what_an_equally_slow_cursor_needs(serve):
         daemon = serve(broker.url)
         daemon.wait_states(tied="abandoned", other="abandoned")
         api = Api("http://" + daemon.address)
-        rows = api.get("subscriptions", sort="frees")["subscriptions"]
-        assert [pick(row, "subscription", "frees_bytes", "reclaimable_bytes") for row in rows] == [
-            ("tied", 20000, 40000),
-            ("other", 0, 20000),
-            ("live", None, None),
-        ]
+
+        def rows():
+            listed = api.get("subscriptions", sort="frees")["subscriptions"]
+            return [pick(row, "subscription", "frees_bytes", "reclaimable_bytes") for row in listed]
+
+        # The sizes are unknown until every position of both partitions has been read.
+        wait_until(lambda: rows() == [("tied", 20000, 40000), ("other", 0, 20000), ("live", None, None)], rows)
         assert (
             api.get("subscription", topic=topic_name("a"), subscription="tied")["subscription"]["frees_bytes"] == 20000
         )

@@ -18,11 +18,11 @@ def test_cleanup_reads_a_topic_once_per_batch_of_removals(cleanup, broker, stats
     result = cleanup.run("--apply", "--yes")
     assert (result.code, len(broker.removed), "the predicted 20.0 kB" in result.out) == (0, 200, True), result
     max_batches = 1 + int((result.ended - result.began) / (1 + stats_seconds))
-    # The last batch is confirmed by a read.
-    assert len(broker.requests_to(".*/stats")) <= max_batches + 1
+    assert len(broker.requests_to(".*/stats")) <= max_batches
     # The sample of the messages needs one more.
-    assert len(broker.requests_to(".*/internalStats")) <= max_batches + 2
-    assert len(broker.requests_to(".*/internal-info")) <= max_batches + 2
+    assert len(broker.requests_to(".*/internalStats")) <= max_batches + 1
+    # The metadata also identifies the cluster, confirms the last batch, and shows the freed ledgers.
+    assert len(broker.requests_to(".*/internal-info")) <= max_batches + 3
 
 
 def test_dry_run_reads_the_topic_once_and_has_no_rate_limit(cleanup, broker):

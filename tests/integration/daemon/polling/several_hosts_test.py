@@ -211,6 +211,7 @@ def test_removal_that_found_no_connection_goes_to_the_next_host(broker, first, c
         first.__exit__()
         return Override(raw=b"HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n")
 
+    first.server.RequestHandlerClass.protocol_version = "HTTP/1.0"  # so that no open connection outlives the server
     first.choose_fault = stop_after_one_removal
     cleanup.apply(removed=2)
     assert len(broker.removed) == 1 and len(first.requests_to(".*/subscription/[^/]+")) == 1
