@@ -60,11 +60,12 @@ inline constexpr std::array<StateDescriptor, 12> kStates{{
     {State::kUnused, "unused", Severity::kInfo, true,
      "The subscription has no consumer and has shown no activity for detect.abandoned_after, but pins no storage yet."},
     {State::kUnackedBlocked, "unacked_blocked", Severity::kWarning, true,
-     "Consumers hold unacknowledged messages or request none, and the cursor has not advanced for detect.stuck_after "
-     "or its usual pause. A job that connects and leaves without acknowledging gets this state too."},
+     "Consumers hold unacknowledged messages or request no messages, and the cursor has not advanced for "
+     "detect.stuck_after. A consumer that commits rarely is allowed 1.5 times its usual pause. A job that connects and "
+     "leaves without acknowledging gets this state too."},
     {State::kAckHole, "ack_hole", Severity::kWarning, true,
-     "Later messages are acknowledged, but an unacknowledged one has held the cursor for detect.stuck_after or its "
-     "usual pause."},
+     "Later messages are acknowledged, but an unacknowledged one has held the cursor for detect.stuck_after. A "
+     "consumer that commits rarely is allowed 1.5 times its usual pause."},
     {State::kStalled, "stalled", Severity::kWarning, true,
      "Dispatch, replication, compaction or snapshotting has a backlog but is not advancing the cursor."},
     {State::kLagging, "lagging", Severity::kWarning, true,

@@ -71,7 +71,7 @@ struct ClusterContext {
 struct RuleOutput;
 
 // The Rule::remedy of a rule whose findings are all about disk usage. advice::describe_remedy() has their remedies.
-inline constexpr std::string_view kRemedyByCause = "Each finding has its own, which depends on its cause.";
+inline constexpr std::string_view kRemedyByCause = "Follow the step in the finding, which depends on the cause.";
 
 // A detection rule: its metadata and callbacks. At least one of `check_topic` and `check_cluster` must be set.
 struct Rule {

@@ -151,7 +151,7 @@ extern constexpr Rule kRule{
     .id = model::RuleId::kReclaimPending,
     .level = model::Level::kBookie,
     .severity = model::Severity::kInfo,
-    .description = "The bookies have not reclaimed released storage yet, or a bookie has suspended compaction.",
+    .description = "Deleted ledgers still take space on the bookies, or a bookie has suspended compaction.",
     .needs = "One poll.",
     .remedy = kRemedyByCause,
     .check_cluster = check_garbage,

@@ -95,7 +95,8 @@ extern constexpr Rule kRule{
     .reads_internal_stats = true,
     .description = "Delayed messages are about to expire, or have expired, before delivery.",
     .needs =
-        "The warning comes after up to three quarters of the TTL. Detecting a loss needs two inspections of the topic.",
+        "The rule warns once a backlog with delayed messages has not advanced for three quarters of the TTL. Detecting "
+        "a loss needs two inspections of the topic.",
     .remedy = "Raise the TTL above the longest delivery delay.",
     .update_cursor = update_cursor,
     .check_topic = check,

@@ -75,8 +75,8 @@ extern constexpr Rule kRule{
     .checks_scalable_topics = true,
     .ignores_protections = true,
     .description =
-        "Pulsar's subscription expiration can delete a needed subscription with its backlog. The subscription is kept, "
-        "silenced, protected or overridden, or belongs to a periodic job.",
+        "Pulsar's subscription expiration can delete a needed subscription with its backlog. A subscription counts as "
+        "needed if it is kept, silenced or protected, has an entry in detect.overrides, or belongs to a periodic job.",
     .needs = "One poll, or two observed pauses of a periodic job.",
     .remedy = "Turn off the subscription expiration, or raise its time above 1.5 times the consumer's longest pause.",
     .check_topic = check,

@@ -28,7 +28,9 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kInfo,
     .description = "A namespace stores an expiration time of 0, which disables subscription expiration.",
     .needs = "One poll.",
-    .remedy = "Before you remove this override, preview the broker default with `tidemark plan --what-if expire=TIME`.",
+    .remedy =
+        "If you remove the namespace's expiration time, the broker's default applies. First preview that default with "
+        "`tidemark plan --what-if expire=TIME`.",
     .check_cluster = check,
 };
 

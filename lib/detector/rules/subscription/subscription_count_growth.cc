@@ -304,8 +304,8 @@ extern constexpr Rule kRule{
     .checks_scalable_topics = true,
     .description =
         "A client keeps creating new subscriptions and leaves the old ones behind, or a topic has too many "
-        "subscriptions to track. For a day after a cleanup, the finding stays as `info` if the client still has "
-        "generated names.",
+        "subscriptions to track. For a day after a cleanup, the finding stays as `info` if the client is still "
+        "connected under generated subscription names, because it will leak again.",
     .needs = "One poll.",
     .remedy = "Make sure that the client uses a fixed subscription name or a reader. Then remove the leftovers.",
     .check_topic = check_untracked_topic,

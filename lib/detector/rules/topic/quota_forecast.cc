@@ -219,10 +219,12 @@ extern constexpr Rule kRule{
     .description =
         "A backlog is at 85% of a quota that blocks or rejects producers, or will reach it. A reached quota is "
         "critical while the topic is loaded.",
-    .needs = "One poll, or detect.disk_min_history to forecast a size below 85%.",
+    .needs =
+        "One poll. For a backlog below 85% of a size quota, the forecast needs polls for the length of "
+        "detect.disk_min_history.",
     .remedy =
-        "Consume or remove the oldest backlog, or raise the quota. If pulsar.dedup holds it, set a deduplication "
-        "snapshot interval.",
+        "Consume or remove the oldest backlog, or raise the quota. If the backlog belongs to the cursor pulsar.dedup, "
+        "set a deduplication snapshot interval.",
     .check_topic = check,
 };
 
