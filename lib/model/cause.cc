@@ -27,7 +27,8 @@ constexpr std::array<CauseDescriptor, static_cast<std::size_t>(Cause::kOtherFile
     {Cause::kKept, Category::kKept, Loss::kKeptData, "protected", "pinned", FindingCause::kPinned,
      "The backlog of a silenced or protected subscription."},
     {Cause::kKeptIdle, Category::kKept, Loss::kKeptData, "protected", "idle", FindingCause::kIdle,
-     "The backlog of an idle subscription that is silenced, protected, or in a pause that `detect.overrides` allows."},
+     "The backlog of an idle subscription that is silenced or protected, or that an entry in `detect.overrides` allows "
+     "to stay inactive for longer."},
     {Cause::kPartlyConsumed, Category::kStuck, Loss::kNothing, "partly_consumed", "pinned", FindingCause::kPinned,
      "The backlog of a subscription that has consumers on only some partitions."},
     {Cause::kBrokerUnread, Category::kUnread, Loss::kUnknown, "unverified", "unknown", FindingCause::kLagging,
@@ -73,7 +74,8 @@ constexpr std::array<CauseDescriptor, static_cast<std::size_t>(Cause::kOtherFile
      "Deleted ledgers on a bookie whose garbage collector has stopped."},
     {Cause::kCompactionSuspended, Category::kDeleted, Loss::kNothing, "compaction_suspended", "deleted",
      FindingCause::kNone,
-     "A bookie has suspended compaction. Its deleted ledgers count with those of the other bookies."},
+     "Deleted ledgers on a bookie that has suspended compaction. Their size is included in the first row of this "
+     "table."},
     {Cause::kUncollected, Category::kDeleted, Loss::kNothing, "deleted", "unreferenced", FindingCause::kNone,
      "Ledgers that were probably deleted since the last garbage collection."},
     {Cause::kMarkedOffloaded, Category::kFailedOffload, Loss::kNothing, "offload", "unreferenced", FindingCause::kNone,
@@ -83,7 +85,8 @@ constexpr std::array<CauseDescriptor, static_cast<std::size_t>(Cause::kOtherFile
     {Cause::kOrphans, Category::kNoTopic, Loss::kUnknown, "orphan_ledgers", "unreferenced", FindingCause::kNone,
      "Ledgers that the bookies list, and that no topic refers to."},
     {Cause::kMaybeDeleted, Category::kOther, Loss::kNothing, "deleted", "remainder", FindingCause::kNone,
-     "Space in no topic, on bookies that have deleted data but do not report how much."},
+     "Space that no topic explains and that may be deleted data, because the bookies do not report how much deleted "
+     "data they hold."},
     {Cause::kUnreadSpace, Category::kUnread, Loss::kUnknown, "incomplete", "remainder", FindingCause::kNone,
      "Space that may belong to the topics that could not be read."},
     {Cause::kOtherFiles, Category::kOther, Loss::kUnknown, "remainder", "remainder", FindingCause::kUnexplained,
