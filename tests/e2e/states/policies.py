@@ -10,9 +10,10 @@ QUOTA = {"limitSize": 5000, "limitTime": -1, "policy": "producer_exception"}
 
 class QuotaReached(Scenario):
     def play(self):
-        self.admin.set_policy(self.namespace, "backlogQuota?backlogQuotaType=destination_storage", QUOTA)
         topic = self.new_topic("full", ["left"], 100)
         beside = self.new_topic("beside", ["left"], 10)
+        # Only now, because a quota check during the publishing would block the producer.
+        self.admin.set_policy(self.namespace, "backlogQuota?backlogQuotaType=destination_storage", QUOTA)
         self.expect([Finding("quota_forecast", topic), Finding("quota_forecast", beside, present=False)])
 
         self.admin.skip_all(topic, "left")
