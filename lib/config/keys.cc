@@ -87,7 +87,7 @@ std::vector<Key> auth_tls_and_proxy_keys(const std::string& path, In in) {
       row(name(".tls.verify_hostname"), in(&Peer::tls, &Tls::verify_hostname), Flag{}, "Whether the certificate must name the host. Set `false` only for a port forward to a server with a private CA."),
       row(name(".tls.cert_file"), in(&Peer::tls, &Tls::cert_file), kFilePathType, "PEM client certificate for mutual TLS."),
       row(name(".tls.key_file"), in(&Peer::tls, &Tls::key_file), kFilePathType, "PEM private key of the client certificate."),
-      mark_url_credentials_secret(row(name(".proxy_url"), in(&Peer::proxy_url), Text{check_proxy_url}, "HTTP or SOCKS5 [proxy](../connecting.md#proxies) through which to reach the servers in this section. For `ssh -D 1080`, use `socks5://localhost:1080`.")),
+      mark_url_credentials_secret(row(name(".proxy_url"), in(&Peer::proxy_url), Text{check_proxy_url}, "HTTP or SOCKS5 [proxy](../connecting.md#proxies) for requests to Pulsar (under `clusters`), to Prometheus (under `restore`), or from a command to the daemon (under `daemon`). For `ssh -D 1080`, use `socks5://localhost:1080`.")),
   };
 }
 
@@ -153,7 +153,7 @@ std::vector<Key> poll_section_keys() {
       row("poll.load_topics", in(&Poll::load_topics), Flag{}, "Make the brokers load unloaded topics, so that their stats are exact. Loading a topic writes metadata and resets the topic's last-activity timestamps."),
       row("poll.skip_unloaded_namespaces", in(&Poll::skip_unloaded_namespaces), Flag{}, "Do not read namespaces that have no loaded topic, and report them as unknown. On Pulsar 4, reading such a namespace loads its `__change_events` topic."),
       row("poll.remember_consumers", in(&Poll::remember_consumers), Flag{}, "Store the name, address, client version, role and metadata of each subscription's last consumer. `false` also erases the values that are already stored."),
-      row("poll.healthy_sample_ratio", in(&Poll::healthy_sample_ratio), NumberRange{0, 1}, "Share of `poll.topic_requests_per_second` that is spent on spot checks of topics that look healthy. 0 turns off these checks, and also the periodic test of the metadata store."),
+      row("poll.healthy_sample_ratio", in(&Poll::healthy_sample_ratio), NumberRange{0, 1}, "Share of `poll.topic_requests_per_second` that is spent on spot checks of topics that look healthy. 0 turns off these checks, and also the periodic `internal-info` request that tests whether the metadata store responds."),
       row("poll.ledger_list_interval", in(&Poll::ledger_list_interval), DurationRange{0s, 24h * 30}, "How often to list all BookKeeper ledgers, to find `orphan_ledgers`. `0s` means never. The listing can exhaust a small bookie's memory."),
   };
 }
@@ -171,13 +171,13 @@ std::vector<Key> other_section_keys() {
       row("detect.overrides[].group", at(&Settings::detect, &Detect::overrides, &Override::selector, &Selector::group), Text{check_no_control_characters}, kGroupNameHelp),
       row("detect.overrides[].abandoned_after", at(&Settings::detect, &Detect::overrides, &Override::abandoned_after), RequiredDuration{kDetectionPeriodRange}, "Replaces `detect.abandoned_after` for the matching subscriptions. The first matching override wins."),
       row("detect.stuck_after", at(&Settings::detect, &Detect::stuck_after), kDetectionPeriodRange, "A cursor is stuck if it has a backlog and does not advance for this long."),
-      row("detect.internal_stuck_after", at(&Settings::detect, &Detect::internal_stuck_after), kDetectionPeriodRange, "Like `detect.stuck_after`, for the broker's internal cursors. Some kinds of internal cursor have their own check instead."),
+      row("detect.internal_stuck_after", at(&Settings::detect, &Detect::internal_stuck_after), kDetectionPeriodRange, "Replaces `detect.stuck_after` for the broker's internal cursors. It does not apply to replication, deduplication or automatic compaction."),
       row("detect.lag_window", at(&Settings::detect, &Detect::lag_window), kDetectionPeriodRange, "A subscription is lagging if its backlog does not shrink for this long."),
       row("detect.lag_floor", at(&Settings::detect, &Detect::lag_floor), kDetectionPeriodRange, "A backlog counts as lag only if producers need at least this long to publish it. At 100 messages per second, `10m` means 60,000 messages."),
       row("detect.rhythm_merge", at(&Settings::detect, &Detect::rhythm_merge), DurationRange{0s, 24h * 365}, "When Tidemark learns a periodic job's schedule, a pause that is shorter than this does not end the job's run."),
-      row("detect.growth_window", at(&Settings::detect, &Detect::growth_window), kDetectionPeriodRange, "Sets the times of `subscription_count_growth`. A leak is reported after half of this period (3.5 days by default), or at 50 leftover subscriptions. The finding ends after three periods (21 days) without a new leftover."),
-      row("detect.disk_window", at(&Settings::detect, &Detect::disk_window), kDetectionPeriodRange, "How much history of disk usage Tidemark stores. Use a value under two days only in tests: the forecast then treats 1/14 of the value as one day."),
-      row("detect.disk_min_history", at(&Settings::detect, &Detect::disk_min_history), kDetectionPeriodRange, "History that Tidemark needs to forecast a backlog quota. A disk trend needs two thirds of this time (two days by default), and never less than two days. Must be at least 1/20 of `detect.disk_window`."),
+      row("detect.growth_window", at(&Settings::detect, &Detect::growth_window), kDetectionPeriodRange, "Period over which the rule `subscription_count_growth` looks for leaks. A leak is reported after half of this period (3.5 days by default), or at 50 leftover subscriptions. The finding ends after three periods (21 days) without a new leftover."),
+      row("detect.disk_window", at(&Settings::detect, &Detect::disk_window), kDetectionPeriodRange, "How much history of disk usage Tidemark stores. Use a value under two days only in tests: the forecast then shortens its daily cycle to 1/14 of the value, such as one minute for `14m`."),
+      row("detect.disk_min_history", at(&Settings::detect, &Detect::disk_min_history), kDetectionPeriodRange, "History that Tidemark needs to forecast a backlog quota. A disk trend needs two days of history, or two thirds of this value if that is longer. Must be at least 1/20 of `detect.disk_window`."),
       row("detect.held_min_bytes", at(&Settings::detect, &Detect::held_min_bytes), SizeRange{0, 1LL << 60}, "Report a topic for storing data that no cursor needs only if that data has at least this size."),
       row("origins[].pattern", at(&Settings::origins, &Origin::pattern), Text{check_regex_syntax, true}, "RE2 pattern that can match any part of a subscription's name. The first matching entry wins, and overrides the built-in patterns."),
       row("origins[].origin", at(&Settings::origins, &Origin::origin), one_of({"per_instance", "batch_job", "test_or_dev", "function_or_sink", "reader_like", "named"}), "Kind of client that creates the matching subscriptions."),
@@ -198,7 +198,7 @@ std::vector<Key> other_section_keys() {
       row("silences[].reason", at(&Settings::silences, &Silence::reason), Text{check_no_control_characters, true}, "Explanation shown with each silenced finding."),
       row("metrics.max_cursor_series", at(&Settings::metrics, &Metrics::max_cursor_series), IntegerRange{0, 1000000}, "Maximum number of cursors that get their own series. The topics with the most reclaimable storage come first."),
       row("metrics.max_finding_series", at(&Settings::metrics, &Metrics::max_finding_series), IntegerRange{0, 1000000}, "Maximum number of findings per rule that get their own series. The most severe findings come first."),
-      row("memory.max_bytes", at(&Settings::memory, &Memory::max_bytes), SizeRange{41LL << 20, 1LL << 50}, "Approximate memory limit. At the limit, Tidemark does not start monitoring further topics or subscriptions. The state file may use half of the limit."),
+      row("memory.max_bytes", at(&Settings::memory, &Memory::max_bytes), SizeRange{41LL << 20, 1LL << 50}, "Approximate memory limit. At the limit, Tidemark does not start monitoring further topics or subscriptions. The state file on disk is limited to half of this size."),
       row("state.path", at(&Settings::state, &State::path), kFilePathType, "Directory in which the daemon saves its history, with one file per cluster. Without this key, a restart loses the history."),
       row("log.level", at(&Settings::log, &Log::level), kLogLevelChoices, "Minimum severity of the log messages written to stderr."),
       row("log.format", at(&Settings::log, &Log::format), kLogFormatChoices, "With `json`, each log message is one object with the fields `time`, `level`, `module` and `msg`."),

@@ -166,13 +166,14 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_bookie_dir_usage_limit_ratio", "Disk usage at which a directory counts as full.",
      export_disk_field<&results::Disk::limit>},
     {"tidemark_bookie_dir_usage_slope_per_second",
-     "Expected growth of tidemark_bookie_dir_usage_ratio. Absent if neither the topics nor the history show it.",
+     "Expected growth of tidemark_bookie_dir_usage_ratio. Absent if it cannot be forecast from the topics' growth or "
+     "from the disk's usage history.",
      export_disk_usage_slope},
     {"tidemark_bookie_full_timestamp_seconds",
      "When a growing ledger or index directory is forecast to reach its usage limit.", export_disk_full_time},
     {"tidemark_disk_used_bytes",
-     "Used space of all ledger disks: all copies of topic data, deleted data that awaits compaction, unreferenced "
-     "data that is live but in no topic, and the remainder, which includes excluded namespaces and other shards.",
+     "Used space of all ledger disks, including replicas. The parts are topics, deleted (awaits compaction), "
+     "unreferenced (ledgers of no topic) and remainder. The remainder includes excluded namespaces and other shards.",
      export_disk_used_bytes},
     {"tidemark_disk_category_bytes",
      "Used space by the bars of tidemark scan, such as no_consumer, including replicas. With shards or without the "

@@ -190,8 +190,8 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      "Bytes stored after the cursor's mark-delete position. Other cursors may pin the same bytes.",
      export_cursor_field<&model::CursorVerdict::pinned_bytes>},
     {"tidemark_cursor_reclaimable_bytes",
-     "Bytes freed by removing this abandoned, unused, suspect or idle subscription. Those that must be removed "
-     "together all report the same bytes.",
+     "Bytes freed by removing this abandoned, unused, suspect or idle subscription. If several subscriptions must all "
+     "be removed to free the bytes, each reports the full amount.",
      export_cursor_reclaimable_bytes},
     {"tidemark_cursor_reclaimable_offloaded_bytes",
      "Part of tidemark_cursor_reclaimable_bytes that is in tiered storage. Absent if 0.",
@@ -208,7 +208,8 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      "Lower bound on the bytes that the group's subscriptions without a consumer pin. Each topic counts once.",
      export_group_field<&GroupValues::pinned_bytes>},
     {"tidemark_group_backlog_age_seconds",
-     "Lower bound on the age of the oldest unacknowledged message of the group's subscriptions in its worst state.",
+     "Lower bound on the age of the group's oldest unacknowledged message. If the members have different states, only "
+     "the members in the worst state count.",
      export_group_backlog_age},
     {"tidemark_group_reclaimable_bytes",
      "Bytes freed by a cleanup of the group's inactive subscriptions, while other groups remain.",
@@ -224,12 +225,13 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      "groups of the same tenant and owner. Each topic counts once.",
      export_group_cumulative_pinned_bytes},
     {"tidemark_subscription_unread_partitions",
-     "Partitions on which a subscription is abandoned or suspect, although it is in use on others. The label lists the "
-     "first 32. Only the metrics.max_finding_series largest subscriptions have a series.",
+     "Partitions on which a subscription is abandoned or suspect, although it is in use on others. The label "
+     "partitions lists the first 32. At most metrics.max_finding_series subscriptions have a series: those that pin "
+     "the most.",
      export_unread_partitions},
     {"tidemark_largest_backlog_bytes",
-     "Bytes on the bookies that the group or cursor name with the largest backlog pins. Healthy cursors may be "
-     "missing.",
+     "Size on the bookies of the largest backlog. The label group names the group or cursor that pins it. A healthy "
+     "cursor's larger backlog can be missed.",
      export_largest_backlog},
 });
 
