@@ -145,7 +145,8 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .description = "A broker's admin API times out or is slow, or the metadata store appears to be down.",
     .needs =
-        "A slow broker needs three polls or one scan. A latency below 5 seconds counts as slow only after 12 hours of "
+        "The daemon reports a broker after three consecutive slow polls, but a scan needs only one. "
+        "A latency below 5 seconds counts as slow only after 12 hours of "
         "history have shown the broker's normal latency. "
         "A metadata store outage is found within about four minutes if any topic other than a system topic is loaded.",
     .remedy = "Check the broker's CPU, JVM garbage collection and metadata store latency.",

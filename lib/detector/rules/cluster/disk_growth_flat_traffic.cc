@@ -182,8 +182,8 @@ extern constexpr Rule kRule{
     .level = model::Level::kCluster,
     .severity = model::Severity::kWarning,
     .description =
-        "Bookie disk usage keeps growing even at constant traffic. With the cause `unattributed`, the traffic is "
-        "unknown.",
+        "Bookie disk usage keeps growing even at constant traffic. If Tidemark does not see all topics, it cannot "
+        "check the traffic, and reports unexplained growth with the cause `unattributed`.",
     .needs = "One poll. Growth that no topic explains needs about a week.",
     .remedy =
         "Remove or repair what the finding names. If no topic explains the growth, check compaction and other files.",

@@ -121,7 +121,8 @@ extern constexpr Rule kRule{
     .id = model::RuleId::kPolicyAudit,
     .level = model::Level::kNamespace,
     .severity = model::Severity::kInfo,
-    .description = "A namespace policy is ineffective, unknown or allows unlimited storage growth.",
+    .description =
+        "A namespace policy is ineffective, allows unlimited storage growth, or uses an unreadable broker default.",
     .needs = "One poll.",
     .remedy = "Ask the owner of the namespace whether its policies are intended.",
     .check_cluster = check,
