@@ -186,7 +186,7 @@ std::string three_answers_text(const plan::Removals& removals) {
   };
   return fmt::format("{} three possible answers:\n",
                      removals.size() > 1 ? "For each subscription, you have" : "You have") +
-         item("1. ", "Use it: connect a consumer. That cancels an announced removal.") +
+         item("1. ", "Use it: connect a consumer and acknowledge a message. That cancels an announced removal.") +
          item("2. ",
               "Keep it without a consumer: run the command above, with your reason in place of REASON. The command "
               "needs a tenant admin. If you are not one, ask the Pulsar operator to run it.") +

@@ -179,7 +179,7 @@ groups:
             {{- if printf $latest "tidemark_notice_due_timestamp_seconds" $ticket | printf "(%s) <= time()" | query }}. That time has passed, so answer now.{{ end }}
 
             Choose one of three answers:
-            1. Use {{ $them }}: connect a consumer before the removal. That cancels the notice for each subscription that you use.
+            1. Use {{ $them }}: connect a consumer and acknowledge a message before the removal. That cancels the notice for each subscription that you use.
             2. Keep {{ $them }} without a consumer, for example for a job that runs rarely.
             {{- with $info }}{{ $command := . | first | label "keep_command" }} Run this command as an admin of the tenant {{ $labels.tenant }}, or ask the cluster's operator to run it. Replace REASON with a few words.
             {{- if match "[*]" $command }} The command also keeps every other subscription that matches its *, now and later.{{ end }}

@@ -70,7 +70,7 @@ using model::State;
 // Returns the owner's three answers to a notice, and then the operator's alternative to waiting.
 std::vector<std::string> answers_to_notice(const results::Subscription& subscription, const KeepCommands& keep) {
   std::vector<std::string> sentences{
-      "To use the subscription, connect a consumer. That cancels the notice.",
+      "To use the subscription, connect a consumer and acknowledge a message. That cancels the notice.",
       keep.set.empty()
           ? "To keep it without a consumer, ask the operator."
           : "To keep it without a consumer, run the keep command as a tenant admin, or ask the operator to run it.",

@@ -53,7 +53,7 @@ def test_ticket_has_the_objects_the_date_and_the_three_answers(tmp_path):
         "Removal: on or after 2027-01-23 05:00 UTC",
         "",
         "Choose one of three answers:",
-        "1. Use the subscription: connect a consumer before the removal. "
+        "1. Use the subscription: connect a consumer and acknowledge a message before the removal. "
         "That cancels the notice for each subscription that you use.",
         "2. Keep the subscription without a consumer, for example for a job that runs rarely. Run this command as an "
         "admin of the tenant shop, or ask the cluster's operator to run it. Replace REASON with a few words.",
