@@ -205,9 +205,9 @@ std::string owner_message(const OwnerMessageInput& input) {
   std::string opening = "No subscription of yours is proposed for removal.";
   if (!removals.empty()) {
     opening = fmt::format(
-        "{} no consumer, and may be removed. Pulsar stores every message that a subscription has not read, so an "
+        "{} to be unused, and may be removed. Pulsar stores every message that a subscription has not read, so an "
         "unused subscription fills the disks.",
-        counted(removals.size(), "subscription of yours has", "subscriptions of yours have"));
+        counted(removals.size(), "subscription of yours appears", "subscriptions of yours appear"));
   }
   if (input.may_be_incomplete) opening += " This list may be incomplete. The Pulsar operator can send you a new one.";
   text += report::wrap(opening, kMailWidth);

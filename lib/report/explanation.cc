@@ -383,12 +383,14 @@ Explanation explain_removed(std::span<const model::RemovedCursor> removed, TimeM
     subscriptions.emplace(model::without_partition(cursor.topic), cursor.cursor);
   const model::RemovedCursor& last = *std::ranges::max_element(removed, {}, &model::RemovedCursor::removed_ms);
   // Only this scan has missed the cursor, so the history does not tell when it went.
-  const std::string when = last.removed_ms >= now ? "after the last poll in the daemon's history"
-                                                  : fmt::format("by {}, {} ago", utc_minute_text(last.removed_ms),
-                                                                format_duration(Duration{now - last.removed_ms}));
+  const std::string when = last.removed_ms >= now
+                               ? "after the last poll in the daemon's history"
+                               : fmt::format("no later than {} ({} ago)", utc_minute_text(last.removed_ms),
+                                             format_duration(Duration{now - last.removed_ms}));
   Explanation out;
   if (subscriptions.size() > 1) {
-    out.summary = fmt::format("{} subscriptions were removed, the last {}.", subscriptions.size(), when);
+    out.summary =
+        fmt::format("{} subscriptions were removed. The last one was removed {}.", subscriptions.size(), when);
     return out;
   }
   out.summary = fmt::format("The subscription was removed {}.", when);

@@ -32,8 +32,8 @@ void write_history(JsonWriter& json, const monitor::CursorTrends::Samples& sampl
 
 http::ServerResponse removed_response(const model::RemovedCursor& removed) {
   http::ServerResponse response = json_response(formats::json_object([&](JsonWriter& json) {
-    json.member("error", fmt::format("the subscription '{}' on {} was removed by {}", removed.cursor, removed.topic,
-                                     format_iso8601(removed.removed_ms)));
+    json.member("error", fmt::format("the subscription '{}' on {} was removed no later than {}", removed.cursor,
+                                     removed.topic, format_iso8601(removed.removed_ms)));
     json.object("removed", [&] {
       json.member("state", model::name_of(removed.state));
       json.member("seen_ms", removed.seen_ms);

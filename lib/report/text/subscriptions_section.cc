@@ -128,9 +128,8 @@ std::string all_notices_text(const std::vector<results::Group>& groups) {
     first_due_ms = earlier_of(first_due_ms, group.notice_due_ms);
   }
   if (!first_due_ms) return {};
-  return fmt::format(" In all, {} announced for removal, {}from {}.",
-                     counted(announced, "subscription is", "subscriptions are"), announced > 1 ? "the first " : "",
-                     utc_minute_text(*first_due_ms));
+  return fmt::format(" In all, {} announced for removal. The earliest date is {}.",
+                     counted(announced, "subscription is", "subscriptions are"), utc_minute_text(*first_due_ms));
 }
 
 // Returns the rows of a shortened table: the largest groups, one for each kind of warning, and one for each name that

@@ -45,7 +45,7 @@ def announced(broker):
 
 def test_every_format_of_the_scan_has_the_date(announced):
     for arguments in [], ["--all"]:
-        assert run("scan", announced.url, *arguments).out.count(f"it may be removed from {DATE}") == 1
+        assert run("scan", announced.url, *arguments).out.count(f"it may be removed on or after {DATE}") == 1
     cursors = run("scan", announced.url, "--format", "json").json()["cursors"]
     assert {row["cursor"]: row["notice_due_ms"] for row in cursors} == {"export": DUE_MS, "debug": None, "live": None}
     rows = csv.reader(io.StringIO(run("scan", announced.url, "--format", "csv").out))
@@ -129,7 +129,7 @@ def test_explain_says_when_a_subscription_was_removed(broker, deletes_topic):
         one = run("explain", f"{NAMESPACE}/orders", names[0], *source)
         group = run("explain", NAMESPACE, "web-{id}", *source, "--format", "json")
         mistyped = run("explain", f"{NAMESPACE}/orders", "wbe", *source)
-    assert one.code == 0 and one.out.startswith("removed: ") and "was removed by 20" in one.out, one
+    assert one.code == 0 and one.out.startswith("removed: ") and "was removed no later than 20" in one.out, one
     [result] = group.json()["results"]
     assert result["kind"] == "removed" and result["removed_ms"] == pytest.approx(removed[0]["removed_ms"], abs=2000)
     assert result["explanation"]["summary"].startswith("2 subscriptions were removed")

@@ -64,8 +64,8 @@ TEST_CASE("the scan shows how many members of a group are announced, and the fir
   cursors.push_back(announced("b", "export", kDue));
   for (const bool all : {false, true}) {
     const std::string screen = screen_of(cursors, all);
-    CHECK(has(screen, "Announced: 2 of 3 may be removed, the first from 2025-01-23 00:00 UTC."));
-    CHECK(has(screen, "Announced: it may be removed from 2025-01-23 00:00 UTC."));
+    CHECK(has(screen, "Announced: 2 of these 3 subscriptions. The earliest removal is on 2025-01-23 00:00 UTC."));
+    CHECK(has(screen, "Announced: it may be removed on or after 2025-01-23 00:00 UTC."));
   }
 }
 
@@ -73,7 +73,8 @@ TEST_CASE("a shortened table counts the notices of its hidden rows") {
   std::vector cursors{announced("small", "hidden", kDue)};
   cursors.front().pinned_bytes = 1;
   for (const char* name : {"a", "b", "c", "d", "e", "f"}) cursors.push_back(announced(name, name, {}));
-  CHECK(has(screen_of(cursors, /*all=*/false), "1 subscription is announced for removal, from 2025-01-23 00:00 UTC."));
+  CHECK(has(screen_of(cursors, /*all=*/false),
+            "1 subscription is announced for removal. The earliest date is 2025-01-23 00:00 UTC."));
 }
 
 TEST_CASE("the explanation of a removal claims a time only if an earlier poll has seen it") {
@@ -87,7 +88,7 @@ TEST_CASE("the explanation of a removal claims a time only if an earlier poll ha
   removed[0].topic = "persistent://t/n/a-partition-0";
   removed[1].topic = "persistent://t/n/a-partition-1";
   const report::Explanation one = report::explain_removed(removed, kNow);
-  CHECK(one.summary == "The subscription was removed by 2025-01-09 12:00 UTC, 12h ago.");
+  CHECK(one.summary == "The subscription was removed no later than 2025-01-09 12:00 UTC (12h ago).");
   CHECK(one.details == std::vector<std::string>{"Its last state was abandoned.", "It pinned 2.0 kB."});
   removed[1].cursor = "other";
   removed[1].removed_ms = kNow;
