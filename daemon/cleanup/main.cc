@@ -343,10 +343,11 @@ class Cleanup {
       return notice_lines(notices_.members(answers), RemovalStage::kConfirmation);
     };
     Preview preview(plan_, cluster_, options_);
-    const Result<plan::Approvals> confirmed = review_and_confirm(
-        file_, approvals_, preview, questions,
-        {check_for_confirmation, std::bind_front(&BookieSteps::predict_removal, &*bookies_), describe_notices}, risks_,
-        std::bind_front(&KeepSteps::store_from_prompt, &keeps_));
+    const Result<plan::Approvals> confirmed =
+        review_and_confirm(file_, approvals_, preview, questions,
+                           {check_for_confirmation, std::bind_front(&BookieSteps::predict_removal, &*bookies_),
+                            describe_notices, notices_.waits_for_notices()},
+                           risks_, std::bind_front(&KeepSteps::store_from_prompt, &keeps_));
     if (!confirmed) return confirmed.error();
     approvals_ = *confirmed;
     confirmed_frees_ = shown.frees;

@@ -139,7 +139,8 @@ std::vector<NoticeEntry> NoticeSteps::make_changes(const std::vector<plan::Notic
     return one.status == NoticeStatus::kToAnnounce && errors.contains(one.property);
   });
   if (deleted > 0)
-    print_line(fmt::format("Deleted {} from the namespace properties.", counted(deleted, "finished notice")));
+    print_line(fmt::format("Deleted {} no subscription any more.",
+                           counted(deleted, "notice that covers", "notices that cover")));
   return entries;
 }
 

@@ -141,6 +141,8 @@ class Review {
       std::erase_if(open, [&](const PlannedRemoval* member) { return approvals_.is_declined(*member); });
       if (const Result<void> read = preview_.read(open); !read) return read.error();
       print_dialog_text("Nothing is removed until you confirm at the end.");
+      if (callbacks_.waits_for_notices)
+        print_dialog_text("With --notice, 'yes' announces a group, and removes only the members whose notice is due.");
       print_dialog_text(std::string(plan::kGeneralCaution));
       index = next_unanswered(0);
     }

@@ -24,6 +24,7 @@ struct ReviewCallbacks {
   std::function<detector::RemovalOutcome(const model::FreedStorage& freed)> predict_removal;
   // Returns lines, not escaped, on what is announced, what waits and what is due.
   std::function<std::vector<std::string>(const plan::Approvals& approvals)> describe_notices;
+  bool waits_for_notices = false;
 };
 
 // Stores the keeps of the answer `keep`. An error ends the review.

@@ -71,7 +71,7 @@ std::string Warning::sentence() const {
       return "The topic's retention is now shorter or smaller than the plan showed, so the removal can delete more "
              "messages.";
     case Risk::kPendingNotice:
-      return fmt::format("A notice gives the owner until {} to answer. A cleanup without --notice does not wait.",
+      return fmt::format("A notice gives the owner until {} to answer, so an earlier removal can surprise the owner.",
                          format_iso8601(until_ms));
     case Risk::kDelayedMessages:
       return "The backlog has delayed messages that are not yet due.";

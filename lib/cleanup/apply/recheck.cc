@@ -406,8 +406,11 @@ Recheck recheck_partitions(const plan::Plan& plan, const plan::PlannedRemoval& r
   }
   const TimeMs now = std::max(snapshot.at_ms, plan.created_ms);
   const auto notices = model::find_notices(snapshot, removal.notice_subject(), removal.leftover_since_ms, now);
-  if (!notices.empty() && notices.front().notice.due_ms > now)
-    cautions.insert(plan::Warning{.risk = plan::Risk::kPendingNotice, .until_ms = notices.front().notice.due_ms});
+  if (!notices.empty() && notices.front().notice.due_ms > now) {
+    const plan::Warning pending{.risk = plan::Risk::kPendingNotice, .until_ms = notices.front().notice.due_ms};
+    result.warnings.insert(pending);
+    cautions.insert(pending);
+  }
   check_cautions_were_shown(cautions, removal, removing, result);
   if (has_backlog && !removal.shows_backlog())
     guards.push_back(GuardResult::unsafe("it has unread messages, but the plan showed none; write a new plan"));

@@ -96,7 +96,8 @@ def test_lapsed_notice_is_deleted_although_its_group_is_gone(broker, nightly):
 def test_urgent_cleanup_needs_a_plan_that_shows_the_pending_notice(cleanup, broker, nightly):
     nightly(*NIGHTLY)
     assert "A notice gives the owner until" in cleanup.apply("--approve", "web-*", *nightly.named, skipped=2, waiting=1)
-    nightly("--approve", "web-*", "--apply", "--yes")
+    assert "Risk: acme/shop/orders: A notice gives the owner" in nightly("--approve", "web-*", "--apply", "--yes").out
+    assert "add --notice 30d" in cleanup.summary
     assert (removed(broker), broker.properties[NAMESPACE]) == (sorted(PODS[:2]), {})
 
 
