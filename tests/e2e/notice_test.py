@@ -18,10 +18,10 @@ pytestmark = [pytest.mark.cluster, pytest.mark.single_version]
 
 PERIOD = 60  # seconds
 MESSAGES, READ = 250, 10
-KEPT = ("persistent://books/audit/entries", "ledger reader $(id) 'eu'")
+KEPT = [(f"persistent://books/audit/{topic}", "ledger reader $(id) 'eu'") for topic in ("entries", "totals")]
 MONTHLY = ("persistent://books/billing/invoices", "month-end")
 LEAKS = [("persistent://analytics/events/clicks", "flink-poc"), ("persistent://iot/sensors/readings", "debug")]
-OWNERS = {KEPT: "team-audit", MONTHLY: "team-billing"} | dict.fromkeys(LEAKS, "team-data")
+OWNERS = dict.fromkeys(KEPT, "team-audit") | {MONTHLY: "team-billing"} | dict.fromkeys(LEAKS, "team-data")
 
 
 def namespace_of(topic):
@@ -29,9 +29,10 @@ def namespace_of(topic):
 
 
 def leave_subscriptions(site):
-    for (topic, name), owner in OWNERS.items():
-        site.admin.make_namespace(namespace_of(topic))
-        site.admin.call("PUT", f"namespaces/{namespace_of(topic)}/properties", {"owner": owner})
+    for namespace, owner in {namespace_of(topic): owner for (topic, _), owner in OWNERS.items()}.items():
+        site.admin.make_namespace(namespace)
+        site.admin.call("PUT", f"namespaces/{namespace}/properties", {"owner": owner})
+    for topic, name in OWNERS:
         site.admin.make_topic(topic)
         site.admin.make_subscription(topic, name)
         site.clients.publish(topic, MESSAGES, size=20_000)
@@ -84,17 +85,17 @@ def test_only_the_silent_owners_leaks_are_removed(version, tmp_path):
             lambda: total(stack, "tidemark_group_subscriptions") == len(OWNERS), "the daemon finds the leaks", 120
         )
 
-        assert "0 of 4 removed, 4 not due" in nightly()
+        assert "0 of 5 removed, 5 not due" in nightly()
         announced = time.monotonic()
-        assert "0 of 4 removed, 4 not due" in nightly()
+        assert "0 of 5 removed, 5 not due" in nightly()
         stack.wait(lambda: all(tickets_of(stack, owner) for owner in OWNERS.values()), "each owner gets a ticket")
         stack.wait(lambda: len({one["fingerprint"] for one in tickets_of(stack, "team-data")}) == 2, "both tenants")
         assert len({one["group_key"] for one in tickets_of(stack, "team-data")}) == 1
 
         ticket = tickets_of(stack, "team-audit")[-1]["annotations"]
         print(ticket["summary"], ticket["description"], sep="\n")
-        assert "entries" in ticket["description"]
-        assert f"at least {MESSAGES - READ}" in ticket["description"]
+        assert "entries, totals" in ticket["description"]
+        assert f"at least {2 * (MESSAGES - READ)}" in ticket["description"]
         [command] = re.findall(r"(?m)^ *(pulsar-admin .*)", ticket["description"])
         install_pulsar_admin(tmp_path, broker.url, ADMIN_TOOL_VERSION)
         subprocess.run(["bash", "-c", f"./{command}"], cwd=tmp_path, check=True, timeout=120)
@@ -108,7 +109,8 @@ def test_only_the_silent_owners_leaks_are_removed(version, tmp_path):
         assert sorted((entry["topic"], entry["subscription"]) for entry in removed) == LEAKS
         assert notices() == []
         with Clients(broker) as clients:
-            receive(clients.subscribe(*KEPT), MESSAGES - READ)
+            for kept in KEPT:
+                receive(clients.subscribe(*kept), MESSAGES - READ)
             receive(clients.subscribe(*MONTHLY), MESSAGES - 2 * READ)
 
         wait_until(
