@@ -93,7 +93,7 @@ TEST_CASE("the explanation of a removal claims a time only if an earlier poll ha
   removed[1].cursor = "other";
   removed[1].removed_ms = kNow;
   CHECK(report::explain_removed(removed, kNow).summary ==
-        "2 subscriptions were removed, the last after the last poll in the daemon's history.");
+        "2 subscriptions were removed. The last one was removed after the last poll in the daemon's history.");
 }
 
 }  // namespace report_notice_test
