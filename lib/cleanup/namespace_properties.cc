@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <thread>
 #include <utility>
 
 #include "base/json/json_writer.h"
@@ -71,7 +70,7 @@ Result<NamespaceProperties> set_namespace_properties(AdminApi& api, const Put& p
       if (last_put->ok()) continue;
       if (!may_succeed_later(*last_put)) return last_put->error;
     }
-    std::this_thread::sleep_for(kPause * (round + 1));
+    api.sleep_until(api.now() + kPause * (round + 1));
   }
 }
 

@@ -26,6 +26,12 @@ namespace {
 using NoticeChanges = std::vector<const plan::NoticeChange*>;
 using NoticeErrors = std::map<model::NoticeProperty, Error>;
 
+constexpr std::size_t kNamespacesAtOnce = 16;
+
+std::string property_path(const model::NoticeProperty& property) {
+  return pulsar::policies_path(property.ns) + "/property/" + urls::percent_encode(property.key);
+}
+
 void add_notice_policies(const std::string& ns, const Reply& reply, NoticePolicies& read) {
   Result<std::optional<NamespacePolicies>> policies = to_namespace_policies(ns, reply);
   if (!policies) {
@@ -72,7 +78,7 @@ NoticePolicies read_notice_policies(AdminApi& api, const model::BrokerDefaults& 
   read.snapshot.defaults = defaults;
   read.snapshot.at_ms = SystemClock{}.now();
   const std::vector<std::string> names(namespaces.begin(), namespaces.end());
-  api.scheduler().for_each(names.size(), kTopicsAtOnce, [&](std::size_t i) {
+  api.scheduler().for_each(names.size(), kNamespacesAtOnce, [&](std::size_t i) {
     add_notice_policies(names[i], api.get(pulsar::policies_path(names[i])), read);
   });
   return read;
@@ -80,19 +86,25 @@ NoticePolicies read_notice_policies(AdminApi& api, const model::BrokerDefaults& 
 
 NoticeErrors change_notices(AdminApi& api, const Put& put, const DeleteProperty& remove,
                             const std::vector<plan::NoticeChange>& changes) {
+  std::map<std::string, NoticeChanges> by_namespace;
+  for (const plan::NoticeChange& change : changes) by_namespace[change.property.ns].push_back(&change);
+  std::vector<NoticeChanges> namespaces;
+  namespaces.reserve(by_namespace.size());
+  for (auto& [ns, of_namespace] : by_namespace) namespaces.push_back(std::move(of_namespace));
   NoticeErrors errors;
-  std::map<std::string, NoticeChanges> to_write;  // by namespace
-  // Delete first, so that finished notices do not count against the size of the policies.
-  for (const plan::NoticeChange& change : changes) {
-    const model::NoticeProperty& property = change.property;
-    if (!change.after.empty()) {
-      to_write[property.ns].push_back(&change);
-      continue;
+  // The changes of one namespace stay in order, because Pulsar rejects concurrent ones with HTTP 409.
+  api.scheduler().for_each(namespaces.size(), kNamespacesAtOnce, [&](std::size_t i) {
+    // Delete first, so that finished notices do not count against the size of the policies.
+    NoticeChanges to_write;
+    for (const plan::NoticeChange* change : namespaces[i]) {
+      if (!change->after.empty()) {
+        to_write.push_back(change);
+      } else if (const Reply reply = remove(property_path(change->property)); !reply.ok()) {
+        errors.emplace(change->property, reply.error);
+      }
     }
-    const Reply reply = remove(pulsar::policies_path(property.ns) + "/property/" + urls::percent_encode(property.key));
-    if (!reply.ok()) errors.emplace(property, reply.error);
-  }
-  for (const auto& [ns, of_namespace] : to_write) write_notices(api, put, of_namespace, errors);
+    if (!to_write.empty()) write_notices(api, put, to_write, errors);
+  });
   return errors;
 }
 
