@@ -161,7 +161,8 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
      "State of the bookie: 1 writable, 0 read-only, -1 unregistered. Absent if a writable bookie stops responding.",
      export_bookie_state},
     {"tidemark_bookie_dir_usage_ratio",
-     "Disk usage of a ledger or index directory, from 0 to 1. Index directories have the prefix index: in dir.",
+     "Disk usage of a ledger or index directory, from 0 to 1. For an index directory, the label dir starts with "
+     "'index:'.",
      export_disk_field<&results::Disk::usage>},
     {"tidemark_bookie_dir_usage_limit_ratio", "Disk usage at which a directory counts as full.",
      export_disk_field<&results::Disk::limit>},

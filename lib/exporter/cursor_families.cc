@@ -221,8 +221,8 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      "on a partitioned topic counts once, and only if no partition is in use.",
      export_group_subscription_counts},
     {"tidemark_group_cumulative_pinned_bytes",
-     "Lower bound on the bytes that the group's abandoned and suspect subscriptions pin, together with the smaller "
-     "groups of the same tenant and owner. Each topic counts once.",
+     "Lower bound on the bytes that abandoned and suspect subscriptions pin, as a running total: this group plus all "
+     "groups of the same tenant and owner that pin less. Each topic counts once.",
      export_group_cumulative_pinned_bytes},
     {"tidemark_subscription_unread_partitions",
      "Partitions on which a subscription is abandoned or suspect, although it is in use on others. The label "
@@ -230,8 +230,8 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      "the most.",
      export_unread_partitions},
     {"tidemark_largest_backlog_bytes",
-     "Size on the bookies of the largest backlog. The label group names the group or cursor that pins it. A healthy "
-     "cursor's larger backlog can be missed.",
+     "Size on the bookies of the largest backlog. The label group names the group or cursor that pins it. Only groups "
+     "and cursors that have their own series are compared, so a healthy cursor may have a larger backlog.",
      export_largest_backlog},
 });
 

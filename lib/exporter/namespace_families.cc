@@ -145,7 +145,8 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
      "Topics and partitions whose size in tidemark_namespace_storage_bytes is missing, partial or outdated.",
      export_unmeasured_topics},
     {"tidemark_owner_storage_bytes",
-     "Like tidemark_namespace_storage_bytes, for the 100 largest owners. Other data has no subscription_owner label.",
+     "Like tidemark_namespace_storage_bytes, for the 100 largest owners. The data of other or unknown owners is "
+     "summed in series without a subscription_owner label.",
      export_storage_by_owner},
     {"tidemark_oldest_abandoned_timestamp_seconds",
      "Estimated time of the last activity of the oldest abandoned subscription that is neither silenced nor protected.",

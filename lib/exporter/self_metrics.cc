@@ -78,7 +78,8 @@ struct SelfMetrics::Impl {
   Family<Gauge>& untracked =
       register_family(registry, prometheus::BuildGauge(), "tidemark_untracked",
                       "Topics and subscriptions that are not monitored because memory.max_bytes is reached. For 24 "
-                      "hours after a start, the kind histories counts the saved histories that did not fit in memory.");
+                      "hours after a start, the series with kind=histories counts the saved histories that did not fit "
+                      "in memory.");
   Family<Gauge>& state_file_write_time =
       register_family(registry, prometheus::BuildGauge(), "tidemark_state_last_write_timestamp_seconds",
                       "Time of the last successful write of the state file.");

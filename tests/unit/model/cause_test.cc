@@ -23,9 +23,14 @@ constexpr const char* kIntroduction = R"(# Causes of disk usage
 Every byte on the bookies' disks has one cause. The scan, the metrics and the JSON count the same bytes,
 but use different names for the causes. The tables below give those names. Several causes can share one name.
 
-If several cursors or a retention policy need the same byte, the byte counts once. It counts for the retention policy
-if that policy needs it. Otherwise it counts for a cursor that no cleanup would remove, and otherwise for the slowest
-cursor.
+If several cursors or a retention policy need the same byte, the byte counts once. Its cause is the first of these
+that needs the byte:
+
+1. The retention policy.
+2. A cursor that no cleanup would remove.
+3. The slowest cursor.
+
+The tables have these columns:
 
 - **Bar** is the label in `tidemark scan` and in the web UI.
 - **Growth** is the label `cause` of `tidemark_disk_growth_bytes_per_second`, and the cause of a

@@ -122,7 +122,8 @@ extern constexpr Rule kRule{
     .level = model::Level::kNamespace,
     .severity = model::Severity::kInfo,
     .description =
-        "A namespace policy is ineffective, allows unlimited storage growth, or uses an unreadable broker default.",
+        "A namespace policy is ineffective, allows unlimited storage growth, or inherits a broker default that "
+        "Tidemark could not read.",
     .needs = "One poll.",
     .remedy = "Ask the owner of the namespace whether its policies are intended.",
     .check_cluster = check,
