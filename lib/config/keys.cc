@@ -171,12 +171,21 @@ std::vector<Key> other_section_keys() {
       row("detect.overrides[].group", at(&Settings::detect, &Detect::overrides, &Override::selector, &Selector::group), Text{check_no_control_characters}, kGroupNameHelp),
       row("detect.overrides[].abandoned_after", at(&Settings::detect, &Detect::overrides, &Override::abandoned_after), RequiredDuration{kDetectionPeriodRange}, "Replaces `detect.abandoned_after` for the matching subscriptions. The first matching override wins."),
       row("detect.stuck_after", at(&Settings::detect, &Detect::stuck_after), kDetectionPeriodRange, "A cursor is stuck if it has a backlog and does not advance for this long."),
-      row("detect.internal_stuck_after", at(&Settings::detect, &Detect::internal_stuck_after), kDetectionPeriodRange, "Replaces `detect.stuck_after` for the broker's internal cursors. It does not apply to replication, deduplication or automatic compaction."),
+      row("detect.internal_stuck_after", at(&Settings::detect, &Detect::internal_stuck_after),
+          kDetectionPeriodRange,
+          "Replaces `detect.stuck_after` for system cursors, such as those of system topics, and for the compaction "
+          "cursor if automatic compaction is off. It does not apply to replication or deduplication."),
       row("detect.lag_window", at(&Settings::detect, &Detect::lag_window), kDetectionPeriodRange, "A subscription is lagging if its backlog does not shrink for this long."),
       row("detect.lag_floor", at(&Settings::detect, &Detect::lag_floor), kDetectionPeriodRange, "A backlog counts as lag only if producers need at least this long to publish it. At 100 messages per second, `10m` means 60,000 messages."),
       row("detect.rhythm_merge", at(&Settings::detect, &Detect::rhythm_merge), DurationRange{0s, 24h * 365}, "When Tidemark learns a periodic job's schedule, a pause that is shorter than this does not end the job's run."),
-      row("detect.growth_window", at(&Settings::detect, &Detect::growth_window), kDetectionPeriodRange, "Period over which the rule `subscription_count_growth` looks for leaks. A leak is reported after half of this period (3.5 days by default), or at 50 leftover subscriptions. The finding ends after three periods (21 days) without a new leftover."),
-      row("detect.disk_window", at(&Settings::detect, &Detect::disk_window), kDetectionPeriodRange, "How much history of disk usage Tidemark stores. Use a value under two days only in tests: the forecast then shortens its daily cycle to 1/14 of the value, such as one minute for `14m`."),
+      row("detect.growth_window", at(&Settings::detect, &Detect::growth_window), kDetectionPeriodRange,
+          "Period over which the rule `subscription_count_growth` looks for leaks. A leak is reported once a client "
+          "has been leaving subscriptions behind for half of this period (3.5 days by default), or at 50 leftover "
+          "subscriptions. The finding ends after three periods (21 days) without a new leftover."),
+      row("detect.disk_window", at(&Settings::detect, &Detect::disk_window), kDetectionPeriodRange,
+          "How much history of disk usage Tidemark stores. A value under two days is only for tests, because the "
+          "forecast then treats 1/14 of the value as one day. With `14m`, it expects daily traffic to repeat every "
+          "minute."),
       row("detect.disk_min_history", at(&Settings::detect, &Detect::disk_min_history), kDetectionPeriodRange, "History that Tidemark needs to forecast a backlog quota. A disk trend needs two days of history, or two thirds of this value if that is longer. Must be at least 1/20 of `detect.disk_window`."),
       row("detect.held_min_bytes", at(&Settings::detect, &Detect::held_min_bytes), SizeRange{0, 1LL << 60}, "Report a topic for storing data that no cursor needs only if that data has at least this size."),
       row("origins[].pattern", at(&Settings::origins, &Origin::pattern), Text{check_regex_syntax, true}, "RE2 pattern that can match any part of a subscription's name. The first matching entry wins, and overrides the built-in patterns."),
