@@ -32,6 +32,7 @@ TEST_CASE("queue growth: a scan reaches its rate limit on a distant broker") {
   SimulatedCluster cluster;
   cluster.client.set_limits(kScanLimits);
   cluster.queue_kind = GENERATE(QueueKind::kStats, QueueKind::kOther);
+  cluster.latency_without_topic = 30ms;
   cluster.add(1000, {.latency = 30ms});
   const Duration took = cluster.scan();
   CHECK(took >= 2s);
@@ -53,6 +54,7 @@ TEST_CASE("queue growth: a grown queue shrinks when the broker slows down") {
   SimulatedCluster cluster;
   cluster.client.set_limits(kScanLimits);
   cluster.queue_kind = GENERATE(QueueKind::kStats, QueueKind::kOther);
+  cluster.latency_without_topic = 30ms;
   cluster.add(1000, {.latency = 30ms});
   int most_in_flight_while_slow = 0;
   cluster.overload = [&](Duration at, int in_flight) {

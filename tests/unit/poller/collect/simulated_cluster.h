@@ -124,6 +124,7 @@ class SimulatedCluster final : public collect::Transport {
   // With kStats, a scan requests each topic's internalStats instead of its internal-info.
   collect::QueueKind queue_kind = collect::QueueKind::kMetadata;
   int max_per_second = 1'000'000;  // per broker; further requests get HTTP 429
+  Duration latency_without_topic{1};
   // Added to the latency of every topic.
   std::function<Duration(Duration elapsed, int in_flight)> overload = [](Duration, int) { return Duration{0}; };
 
@@ -147,7 +148,7 @@ class SimulatedCluster final : public collect::Transport {
       ++rejections;
       return {429, Duration{1}};
     }
-    Answer answer{200, Duration{1}};
+    Answer answer{200, latency_without_topic};
     if (!request.topic.empty()) {
       auto& topic = *by_name_.at(request.topic);
       answer = {topic.status, topic.latency + overload(elapsed_, in_flight_)};
