@@ -20,7 +20,9 @@ config::Settings settings_with(const std::string& sections, const std::string& c
 
 config::Settings combined(config::Settings own, const std::vector<config::RuleSource>& sources,
                           const std::vector<std::string>& options = {}) {
-  config::add_rules(sources, options, own, own.clusters.front().namespaces);
+  NamespaceSelection namespaces = own.clusters.front().namespaces;  // a copy, because an option replaces all of `own`
+  config::add_rules(sources, options, own, namespaces);
+  own.clusters.front().namespaces = namespaces;
   return own;
 }
 
