@@ -957,7 +957,7 @@ components:
               type: object
               properties:
                 removed: &removed {type: integer, description: A partitioned subscription counts once.}
-                freed_bytes: &freed {type: integer, description: The size of the closed ledgers that the removals let the brokers delete.}
+                freed_bytes: &freed {type: integer, description: The size of the ledgers that the removals let the brokers delete. It includes open ledgers.}
                 announced: &announced {type: integer, description: The subscriptions that have a removal notice now.}
                 notice_due_ms: {$ref: "#/components/schemas/NoticeDue"}
             owners:

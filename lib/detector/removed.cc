@@ -17,6 +17,14 @@ bool is_counted_when_removed(const model::CursorVerdict& verdict) {
   return verdict.kind == model::CursorKind::kSubscription && is_abandoned_unused_or_suspect(last_known_state(verdict));
 }
 
+// No later poll could tell which removal has freed the open ledger, so that ledger counts before its rollover.
+model::FreedByRemoval with_open_ledger(model::FreedByRemoval freed) {
+  for (model::FreedByRemoval::Chain& chain : freed.chains) {
+    for (auto& [cursor, frees] : chain) frees.bytes += std::exchange(frees.after_rollover_bytes, 0);
+  }
+  return freed;
+}
+
 model::RemovedCursor describe_removed(std::string_view topic, const std::string& name,
                                       const history::CursorHistory& history) {
   return {.topic = std::string(topic),
@@ -40,7 +48,8 @@ void prepare_for_removals(const results::Topic& topic, const history::History::O
   const auto is_counted = [&](std::size_t i) { return is_counted_when_removed(topic.cursors[i]); };
   const bool has_counted = std::ranges::any_of(topic.cursors, is_counted_when_removed);
   const std::vector<std::int64_t> dependent =
-      has_counted ? topic.freed.dependent_bytes(topic.cursors.size(), is_counted) : std::vector<std::int64_t>();
+      has_counted ? with_open_ledger(topic.freed).dependent_bytes(topic.cursors.size(), is_counted)
+                  : std::vector<std::int64_t>();
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
     history::CursorHistory* history = unpacked.cursors[i];
     if (history == nullptr) continue;

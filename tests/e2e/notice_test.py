@@ -116,7 +116,11 @@ def test_only_the_silent_owners_leaks_are_removed(version, tmp_path):
         wait_until(
             lambda: total(stack, "tidemark_removed_subscriptions_total") == 2, "the daemon counts the removals", 120
         )
-        assert total(stack, "tidemark_freed_bytes_total") == sum(entry["frees_bytes"] for entry in removed) > 0
+        assert (
+            total(stack, "tidemark_freed_bytes_total")
+            == sum(one["frees_bytes"] + one["frees_after_rollover_bytes"] for one in removed)
+            > 0
+        )
         stack.wait_resolved("TidemarkRemovalAnnounced")
         explained = run("explain", *LEAKS[0], broker.url, *daemon)
         assert (explained.code, "removed" in explained.out) == (0, True), explained

@@ -23,6 +23,8 @@ using results::RemovalCount;
 namespace {
 
 constexpr std::int64_t kLedgerBytes = 1000;
+constexpr std::int64_t kOpenLedgerBytes = 500;
+constexpr std::int64_t kAllLedgerBytes = kClosedLedgerBytes + kOpenLedgerBytes;
 constexpr model::Position kInFirstLedger{.ledger_id = 101, .entry_id = 19};
 constexpr model::Position kInSecondLedger{.ledger_id = 102, .entry_id = 19};
 
@@ -75,7 +77,7 @@ TEST_CASE("a removal counts once, with the predicted bytes, across polls and res
   cluster.remove("old");
   // The broker deletes the ledgers before the next poll.
   cluster.topic.ledgers = model::Ledgers{{{.id = 103, .entries = 50, .bytes = 500}}};
-  const results::Removals expected{.since_ms = before.at_ms, .by_owner = {{"search", {1, kClosedLedgerBytes}}}};
+  const results::Removals expected{.since_ms = before.at_ms, .by_owner = {{"search", {1, kAllLedgerBytes}}}};
   for (int poll = 0; poll < 3; ++poll) {
     if (restarts) cluster.restart();
     CHECK(cluster.next_poll().removals == expected);
@@ -98,7 +100,7 @@ TEST_CASE("ledgers that several removed subscriptions pin count once, in any ord
     cluster.remove(std::string(1, name));
     for (int poll = 0; poll < polls_between; ++poll) cluster.next_poll();
   }
-  CHECK(cluster.next_total() == RemovalCount{3, kClosedLedgerBytes});
+  CHECK(cluster.next_total() == RemovalCount{3, kAllLedgerBytes});
 }
 
 TEST_CASE("each owner gets the bytes that its removal frees") {
@@ -106,7 +108,8 @@ TEST_CASE("each owner gets the bytes that its removal frees") {
   cluster.add_leak("slow", kInFirstLedger, "search");
   cluster.add_leak("fast", kInSecondLedger);
   cluster.next_poll();
-  std::map<std::string, RemovalCount> expected{{"search", {1, kLedgerBytes}}, {"", {1, kLedgerBytes}}};
+  std::map<std::string, RemovalCount> expected{{"search", {1, kLedgerBytes}},
+                                               {"", {1, kLedgerBytes + kOpenLedgerBytes}}};
   SECTION("in one poll") {}
   SECTION("the slowest first") {
     cluster.remove("slow");
@@ -115,7 +118,7 @@ TEST_CASE("each owner gets the bytes that its removal frees") {
   SECTION("the slowest last") {
     cluster.remove("fast");
     CHECK(cluster.next_total() == RemovalCount{1, 0});
-    expected = {{"search", {1, kClosedLedgerBytes}}, {"", {1, 0}}};
+    expected = {{"search", {1, kAllLedgerBytes}}, {"", {1, 0}}};
   }
   cluster.topic.cursors.clear();
   CHECK(cluster.next_poll().removals.by_owner == expected);
@@ -131,7 +134,7 @@ TEST_CASE("a consumer that advances in the poll of a removal does not change the
   cluster.remove("slow");
   CHECK(cluster.next_total() == RemovalCount{1, kLedgerBytes});
   cluster.remove("fast");
-  CHECK(cluster.next_total() == RemovalCount{2, kClosedLedgerBytes});
+  CHECK(cluster.next_total() == RemovalCount{2, kAllLedgerBytes});
 }
 
 TEST_CASE("a removal that frees nothing counts no bytes") {
@@ -171,8 +174,8 @@ TEST_CASE("a partitioned subscription counts once, when its last cursor is gone"
     });
   };
   poll_after_removal_from(0);
-  CHECK(poll_after_removal_from(2).removals.total() == RemovalCount{0, 2 * kClosedLedgerBytes});
-  const RemovalCount expected{1, (is_used_on_last ? 2 : 3) * kClosedLedgerBytes};
+  CHECK(poll_after_removal_from(2).removals.total() == RemovalCount{0, 2 * kAllLedgerBytes});
+  const RemovalCount expected{1, (is_used_on_last ? 2 : 3) * kAllLedgerBytes};
   CHECK(poll_after_removal_from(3).removals.total() == expected);
   const Evaluated later = poll_after_removal_from(3);
   CHECK(later.removals.total() == expected);
@@ -188,7 +191,7 @@ TEST_CASE("a topic that is deleted after its last subscription counts that remov
   const bool sees_empty_topic = GENERATE(false, true);
   if (sees_empty_topic) cluster.next_poll();
   for (int poll = 0; poll < 2; ++poll)
-    CHECK(cluster.next_poll_without_topics().removals.total() == RemovalCount{1, kClosedLedgerBytes});
+    CHECK(cluster.next_poll_without_topics().removals.total() == RemovalCount{1, kAllLedgerBytes});
 }
 
 TEST_CASE("a topic that is no longer monitored is no removal") {
