@@ -18,7 +18,7 @@ struct RemovalCount {
   bool operator==(const RemovalCount&) const = default;
 
   std::int64_t subscriptions = 0;  // a subscription counts once, when it is gone from every partition
-  std::int64_t freed_bytes = 0;    // of closed ledgers, for one replica; see model::FreedStorage::bytes
+  std::int64_t freed_bytes = 0;    // of closed and open ledgers, for one replica; see model::FreedStorage
 };
 
 // Cumulative totals. The state file keeps them.
