@@ -54,7 +54,7 @@ std::string creation_sentence(const model::CursorVerdict& cursor, TimeMs now) {
 
 std::string last_move_sentence(const model::CursorVerdict& cursor, TimeMs now) {
   const OptionalTime unchanged_ms = time_detail(cursor, "position_unchanged_since_ms");
-  if (!cursor.mark_delete || cursor.state == model::State::kOk) return {};
+  if (!cursor.mark_delete || !is_notable(cursor)) return {};
   if (!is_at_or_before(unchanged_ms + kShortestEvidence, now)) return "It is unknown when the cursor last moved.";
   const std::string elapsed = elapsed_text(*unchanged_ms, now);
   if (unchanged_ms == time_detail(cursor, "mark_delete_advanced_ms"))

@@ -184,7 +184,8 @@ void fill_unverified_verdict(const CursorContext& c, model::CursorVerdict& verdi
   verdict.details.add_if_known("stored_backlog_bytes", verdict.min_pinned_bytes);
 }
 
-void fill_old_backlog_verdict(const CursorContext& /*c*/, model::CursorVerdict& verdict) {
+void fill_old_backlog_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
+  verdict.details = common_details(c, verdict);
   verdict.symptom = Symptom::kNeedsMoreHistory;
   verdict.details.emplace_back("unjudged", true);
 }

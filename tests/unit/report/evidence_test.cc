@@ -52,6 +52,13 @@ TEST_CASE("the evidence gives only a bound for a move that the broker has not da
   CHECK(evidence_of(cursor).at(2) == "It is unknown when the cursor last moved.");
 }
 
+TEST_CASE("the evidence of an old backlog has the last move") {
+  model::CursorVerdict cursor = leak();
+  cursor.state = model::State::kOk;
+  cursor.symptom = model::Symptom::kNeedsMoreHistory;
+  CHECK(evidence_of(cursor).back() == "The cursor has not moved for at least 9d.");
+}
+
 TEST_CASE("the evidence says how much of an estimated age is confirmed") {
   model::CursorVerdict cursor = leak();
   cursor.age.confirmed_since_ms = kNow - (2 * kDay);
