@@ -16,6 +16,7 @@
 #include "base/text/abbreviated_list.h"
 #include "base/tokens.h"
 #include "base/units.h"
+#include "detector/cursor/summary.h"
 #include "detector/cursor/verdict.h"
 #include "detector/naming/silences.h"
 #include "detector/storage/backlog_causes.h"
@@ -51,15 +52,16 @@ std::string state_counts_text(const results::StateCounts& counts) {
   return text;
 }
 
-// True if the columns have everything that the summary of the subscription's state says.
-bool row_shows_state(const results::Subscription& subscription) {
-  const bool has_size = subscription.pinned_bytes || known_pinned_bytes(subscription) > 0;
-  return is_consumerless(subscription.state) && subscription.symptom == model::Symptom::kNone && has_size;
+bool row_shows_size(const results::Subscription& subscription) {
+  return subscription.pinned_bytes || known_pinned_bytes(subscription) > 0;
 }
 
-// Returns the sentences that the summary of a finding has about a protection or a silence.
-std::string protection_and_silence_text(const results::Subscription& subscription) {
+// Returns the summary of the subscription's finding, without the sentences that its row has as columns.
+std::string summary_beside_row(const results::Subscription& subscription) {
+  detector::StateDescription description = detector::describe_cursor_state(subscription);
+  if (row_shows_size(subscription)) description.extent.clear();
   model::Finding finding;
+  finding.summary = description.text();
   detector::apply_protection(finding, subscription.protection);
   if (const auto silence = muting_silence(subscription)) detector::apply_silence(finding, *silence);
   return std::string(trimmed(finding.summary));
@@ -69,7 +71,7 @@ std::vector<std::string> subscription_notes(const results::Subscription& subscri
   constexpr Duration kMinSizeAgeToMention = std::chrono::minutes{2};
   std::vector<std::string> details;
   if (const std::int64_t offloaded = offloaded_or_zero(subscription).pinned;
-      offloaded > 0 && row_shows_state(subscription))
+      offloaded > 0 && row_shows_size(subscription))
     details.push_back("pins " + bytes_text(known_pinned_bytes(subscription), offloaded));
   if (subscription.drain == model::Drain::kTtl) details.emplace_back("only message TTL advances the cursor");
   if (subscription.drain == model::Drain::kEviction)
@@ -215,9 +217,7 @@ std::string coverage_text(const results::Evaluation& evaluation) {
 }
 
 std::vector<std::string> row_notes(const results::Subscription& subscription, TimeMs now) {
-  return {row_shows_state(subscription) ? protection_and_silence_text(subscription)
-                                        : detector::make_state_finding(subscription).summary,
-          fmt::to_string(fmt::join(subscription_notes(subscription, now), "; "))};
+  return {summary_beside_row(subscription), fmt::to_string(fmt::join(subscription_notes(subscription, now), "; "))};
 }
 
 std::string largest_topics_text(const results::Group& group) {

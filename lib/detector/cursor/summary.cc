@@ -1,6 +1,9 @@
 #include "detector/cursor/summary.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <vector>
 
 #include "base/units.h"
 
@@ -57,6 +60,8 @@ std::string no_advance_text(const model::CursorVerdict& verdict) {
   return fmt::format("Cursor has not advanced for {} and pins {}.", age_text(verdict), pinned_text(verdict));
 }
 
+std::string pins_text(const model::CursorVerdict& verdict) { return fmt::format("Pins {}.", pinned_text(verdict)); }
+
 std::string describe_unknown_state(const model::CursorVerdict& verdict) {
   if (!is_unverified(verdict) && !verdict.last_state) return "The cursor could not be read, so its state is unknown.";
   if (!is_unverified(verdict)) return "The cursor could not be read recently, so this is its last known state.";
@@ -66,88 +71,100 @@ std::string describe_unknown_state(const model::CursorVerdict& verdict) {
       format_bytes(known_pinned_bytes(verdict)));
 }
 
-std::string describe_unused_subscription(const model::CursorVerdict& verdict) {
+StateDescription describe_unused_subscription(const model::CursorVerdict& verdict) {
   const auto inactive = consumerless_text(verdict);
   if (verdict.symptom == Symptom::kTopicUnloaded)
-    return inactive + " Pins at most the last ledger of the unloaded topic.";
-  if (verdict.symptom == Symptom::kLacksSegments)
-    return inactive + " It has no cursor on the newest segments, so it neither pins nor counts their unread messages.";
-  return inactive + " The backlog is empty, but new messages will be pinned.";
+    return {.extent = inactive, .remark = "Pins at most the last ledger of the unloaded topic."};
+  if (verdict.symptom == Symptom::kLacksSegments) {
+    return {.extent = inactive,
+            .remark = "It has no cursor on the newest segments, so it neither pins nor counts their unread messages."};
+  }
+  return {.extent = inactive + " The backlog is empty, but new messages will be pinned."};
 }
 
-std::string describe_blocked_consumers(const model::CursorVerdict& verdict) {
-  if (verdict.symptom == Symptom::kNoAcknowledgment)
-    return "Consumers have received messages but do not acknowledge them. " + no_advance_text(verdict);
-  if (verdict.symptom == Symptom::kKeepsReconnecting)
-    return "Consumers connect, but leave without acknowledging the oldest message. " + no_advance_text(verdict);
-  if (verdict.symptom == Symptom::kSentRepeatedly)
-    return "Consumers have received the backlog many times but do not acknowledge it. " + no_advance_text(verdict);
-  if (verdict.symptom == Symptom::kRequestsNothing)
-    return "Consumers are connected but request no messages. " + no_advance_text(verdict);
-  if (verdict.symptom == Symptom::kNoSeek)
-    return "The client commits only by seek, and its next seek is overdue. " + no_advance_text(verdict);
-  return "Consumers are blocked by unacknowledged messages. " + no_advance_text(verdict);
+std::string describe_blocked_consumers(Symptom symptom) {
+  if (symptom == Symptom::kNoAcknowledgment) return "Consumers have received messages but do not acknowledge them.";
+  if (symptom == Symptom::kKeepsReconnecting)
+    return "Consumers connect, but leave without acknowledging the oldest message.";
+  if (symptom == Symptom::kSentRepeatedly)
+    return "Consumers have received the backlog many times but do not acknowledge it.";
+  if (symptom == Symptom::kRequestsNothing) return "Consumers are connected but request no messages.";
+  if (symptom == Symptom::kNoSeek) return "The client commits only by seek, and its next seek is overdue.";
+  return "Consumers are blocked by unacknowledged messages.";
 }
 
 std::string describe_ack_hole(const model::CursorVerdict& verdict) {
   const auto hole = verdict.hole.value_or(model::AckHoleDetails{});
-  return fmt::format(
-      "{} back {}. {}", counted(hole.entries, "unacknowledged entry holds", "unacknowledged entries hold"),
-      counted(hole.acked_entries_behind, "acknowledged entry", "acknowledged entries"), no_advance_text(verdict));
+  return fmt::format("{} back {}.", counted(hole.entries, "unacknowledged entry holds", "unacknowledged entries hold"),
+                     counted(hole.acked_entries_behind, "acknowledged entry", "acknowledged entries"));
 }
 
-std::string describe_stalled_cursor(const model::CursorVerdict& verdict) {
+StateDescription describe_stalled_cursor(const model::CursorVerdict& verdict) {
   if (verdict.symptom == Symptom::kCompactionFails)
-    return "The last topic compaction failed. " + no_advance_text(verdict);
-  if (verdict.symptom == Symptom::kOpenTransaction)
-    return "An open transaction blocks dispatch until it is committed or aborted. " + no_advance_text(verdict);
-  const auto problem = verdict.symptom == Symptom::kDisconnected
-                           ? "Replicator has a backlog and is disconnected from the remote cluster."
-                           : fmt::format("Cursor has a backlog but has not advanced for {}.", age_text(verdict));
-  auto text = fmt::format("{} Pins {}.", problem, pinned_text(verdict));
-  if (verdict.symptom == Symptom::kBookiesDown) return text + " The backlog may be on the bookies that are down.";
-  if (verdict.severity == model::Severity::kCritical) return text + " Bookie disks are forecast to fill up.";
-  return text;
+    return {.cause = "The last topic compaction failed.", .extent = no_advance_text(verdict)};
+  if (verdict.symptom == Symptom::kOpenTransaction) {
+    return {.cause = "An open transaction blocks dispatch until it is committed or aborted.",
+            .extent = no_advance_text(verdict)};
+  }
+  StateDescription description{.extent = pins_text(verdict)};
+  if (verdict.symptom == Symptom::kDisconnected) {
+    description.cause = "Replicator has a backlog and is disconnected from the remote cluster.";
+  } else {
+    description.extent.insert(0, fmt::format("Cursor has a backlog but has not advanced for {}. ", age_text(verdict)));
+  }
+  if (verdict.symptom == Symptom::kBookiesDown) {
+    description.remark = "The backlog may be on the bookies that are down.";
+  } else if (verdict.severity == model::Severity::kCritical) {
+    description.remark = "Bookie disks are forecast to fill up.";
+  }
+  return description;
 }
 
-std::string describe_lagging_cursor(const model::CursorVerdict& verdict) {
-  const auto backlog = fmt::format("The backlog of {} is not shrinking.",
-                                   counted(verdict.backlog_entries.value_or(0), "entry", "entries"));
+StateDescription describe_lagging_cursor(const model::CursorVerdict& verdict) {
+  StateDescription description{.cause = "Consumption is not keeping up with publishing.",
+                               .extent = fmt::format("The backlog of {} is not shrinking.",
+                                                     counted(verdict.backlog_entries.value_or(0), "entry", "entries"))};
   if (verdict.symptom == Symptom::kNotConsuming)
-    return "Backlog is not being consumed although publishing has stopped. " + backlog;
+    description.cause = "Backlog is not being consumed although publishing has stopped.";
   if (verdict.symptom == Symptom::kNoPermits)
-    return "Consumers have no available permits and publishing has stopped. " + backlog;
-  return "Consumption is not keeping up with publishing. " + backlog;
+    description.cause = "Consumers have no available permits and publishing has stopped.";
+  return description;
 }
 
-std::string describe_ok_state(const model::CursorVerdict& verdict) {
+StateDescription describe_ok_state(const model::CursorVerdict& verdict) {
   if (verdict.symptom == Symptom::kUsualPause)
-    return "The client commits only now and then, and is not overdue. " + no_advance_text(verdict);
-  if (!needs_more_history(verdict)) return std::string(descriptor_of(State::kOk).description);
-  return fmt::format("Pins {} of backlog. There is not enough history to tell whether the cursor is catching up.",
-                     pinned_text(verdict));
+    return {.cause = "The client commits only now and then, and is not overdue.", .extent = no_advance_text(verdict)};
+  if (!needs_more_history(verdict)) return {.cause = std::string(descriptor_of(State::kOk).description)};
+  return {.extent = fmt::format("Pins {} of backlog.", pinned_text(verdict)),
+          .remark = "There is not enough history to tell whether the cursor is catching up."};
 }
 
 }  // namespace
 
-std::string summarize_cursor_state(const model::CursorVerdict& verdict) {
+std::string StateDescription::text() const {
+  std::vector<std::string> parts{cause, extent, remark};
+  std::erase(parts, "");
+  return fmt::to_string(fmt::join(parts, " "));
+}
+
+StateDescription describe_cursor_state(const model::CursorVerdict& verdict) {
   switch (verdict.state) {
     case State::kUnknown:
-      return describe_unknown_state(verdict);
+      return {.cause = describe_unknown_state(verdict)};
     case State::kRewound:
-      return fmt::format("Cursor was moved back by a seek or reset. Pins {}.", pinned_text(verdict));
+      return {.cause = "Cursor was moved back by a seek or reset.", .extent = pins_text(verdict)};
     case State::kDelayed:
-      return fmt::format("Backlog consists of delayed messages that are not yet due. Pins {}.", pinned_text(verdict));
+      return {.cause = "Backlog consists of delayed messages that are not yet due.", .extent = pins_text(verdict)};
     case State::kAbandoned:
     case State::kSuspect:
     case State::kIdle:
-      return fmt::format("{} Pins {}.", consumerless_text(verdict), pinned_text(verdict));
+      return {.extent = consumerless_text(verdict) + " " + pins_text(verdict)};
     case State::kUnused:
       return describe_unused_subscription(verdict);
     case State::kUnackedBlocked:
-      return describe_blocked_consumers(verdict);
+      return {.cause = describe_blocked_consumers(verdict.symptom), .extent = no_advance_text(verdict)};
     case State::kAckHole:
-      return describe_ack_hole(verdict);
+      return {.cause = describe_ack_hole(verdict), .extent = no_advance_text(verdict)};
     case State::kStalled:
       return describe_stalled_cursor(verdict);
     case State::kLagging:

@@ -424,7 +424,7 @@ model::Finding make_state_finding(const model::CursorVerdict& verdict) {
   finding.ns = model::namespace_of(verdict.topic);
   finding.subject = fmt::format("{} [{}]", verdict.topic, verdict.cursor);
   finding.since_ms = verdict.age.since_ms;
-  finding.summary = summarize_cursor_state(verdict);
+  finding.summary = describe_cursor_state(verdict).text();
   finding.copy_details(verdict);
   apply_protection(finding, verdict.protection);
   if (const auto silence = muting_silence(verdict)) apply_silence(finding, *silence);

@@ -44,6 +44,25 @@ std::string table_of(const results::Evaluation& evaluation,
 
 }  // namespace
 
+TEST_CASE("the note of a row gives the cause, and leaves the age and the size to the columns") {
+  results::Subscription subscription;
+  subscription.pinned_bytes = 5000;
+  subscription.age.low_ms = 3'600'000;
+  const auto note_of = [&](State state, model::Symptom symptom) {
+    subscription.state = state;
+    subscription.symptom = symptom;
+    return row_notes(subscription, /*now=*/0).at(0);
+  };
+  CHECK(note_of(State::kAbandoned, model::Symptom::kNone).empty());
+  CHECK(note_of(State::kStalled, model::Symptom::kNone).empty());
+  CHECK(note_of(State::kUnackedBlocked, model::Symptom::kRequestsNothing) ==
+        "Consumers are connected but request no messages.");
+  CHECK(note_of(State::kOk, model::Symptom::kNeedsMoreHistory) ==
+        "There is not enough history to tell whether the cursor is catching up.");
+  subscription.pinned_bytes = {};
+  CHECK(note_of(State::kRewound, model::Symptom::kNone).ends_with("Pins an unknown amount of storage."));
+}
+
 TEST_CASE("the table shows groups, subscriptions, other findings and coverage") {
   const auto text = table_of(report_samples::evaluation());
   CHECK(text.starts_with("Disk 81% full on bookie-0:8000"));
