@@ -235,17 +235,18 @@ void add_abandoned_after_option(CLI::App& command, ConfigArguments& common) {
       ->type_name("TIME");
 }
 
-CLI::Option* add_state_option(CLI::App& command, ConfigArguments& common,
-                              const char* help =
-                                  "Use the history and rules that `tidemark serve` saves in this directory (default: "
-                                  "./state or /var/lib/tidemark)") {
+CLI::Option* add_state_option(
+    CLI::App& command, ConfigArguments& common,
+    const char* help =
+        "Use the history and settings that `tidemark serve` saves in this directory (default: "
+        "./state or /var/lib/tidemark)") {
   return add_key_option(command, "--state", "DIR", "state.path", common, help)->check(check_not_empty);
 }
 
 CLI::Option* add_daemon_option(CLI::App& command, ConfigArguments& common) {
   return add_name_list_option(
       command, "--daemon", "URL", common.daemons,
-      "Use the history and rules of this `tidemark serve`, or of none with `none`; repeat it for shards "
+      "Use the history and settings of this `tidemark serve`, or of none with `none`; repeat it for shards "
       "(default: $TIDEMARK_DAEMON, or port 10920 on this host)");
 }
 
@@ -663,10 +664,12 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
   verbose->description("Print every subscription and exact sizes, and log outgoing requests to standard error");
   add_daemon_option(app, arguments.common)
       ->description(
-          "Check the history and rules of this `tidemark serve`; repeat it for shards. With `none`, remove without a "
+          "Check the history and settings of this `tidemark serve`; repeat it for shards. With `none`, remove without "
+          "a "
           "daemon (default: $TIDEMARK_DAEMON, the plan's, or port 10920 on this host)");
-  add_state_option(app, arguments.common,
-                   "Check the history and rules that `tidemark serve` saves in this directory (default: the plan's)");
+  add_state_option(
+      app, arguments.common,
+      "Check the history and settings that `tidemark serve` saves in this directory (default: the plan's)");
   add_credential_options(app, arguments.common.credentials);
   mark_as_common(app, {"--apply", "--yes", "--approve", "--notice", "--max-removals", "--group", "--compact"});
   app.footer(R"(Examples:

@@ -76,7 +76,7 @@ class ClusterSet {
   boost::asio::awaitable<void> restart_monitor(std::string url, Cluster* cluster);
   // Saves the cluster's history. If writing has started or stopped failing, updates the status in the HTTP API.
   boost::asio::awaitable<void> checkpoint(Cluster* cluster, Checkpointer::Snapshot snapshot);
-  // Serves the cluster's history and rules after the poll `result` to commands, and returns them.
+  // Serves the cluster's history and settings after the poll `result` to commands, and returns them.
   static boost::asio::awaitable<Checkpointer::Snapshot> publish_state(Cluster* cluster,
                                                                       const monitor::PollResult* result);
   // Updates the daemon's metrics and log after a poll, and stores `result` for publish().

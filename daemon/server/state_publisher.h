@@ -13,7 +13,7 @@
 
 namespace tidemark::daemon {
 
-// Copies a cluster's history and rules after each poll. Commands get that copy from the port or from the state file.
+// Copies a cluster's history and settings after each poll. Commands get that copy from the port or from the state file.
 // Use on the I/O thread only.
 class StatePublisher {
  public:

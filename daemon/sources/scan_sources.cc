@@ -25,7 +25,7 @@ history::ClusterIdentity read_identity(const ClusterSettings& own) {
 }
 
 Error missing_daemon_error(const Error& cause) {
-  return {Errc::kNetwork, cause.text() + ". To continue without a daemon's history and rules, pass --daemon none"};
+  return {Errc::kNetwork, cause.text() + ". To continue without a daemon's history and settings, pass --daemon none"};
 }
 
 // merge_history() briefly has two lists of the topics.

@@ -38,7 +38,7 @@ struct Source {
   // True if the history counts, and the rules apply beyond what protects a subscription.
   bool is_trusted() const { return authority != config::Authority::kUnproven; }
   bool has_history() const { return kind != Kind::kConfigFile && is_trusted(); }
-  // True if the source has history and rules, and its daemon has reached the cluster within kMaxSourceAge.
+  // True if the source has history and settings, and its daemon has reached the cluster within kMaxSourceAge.
   bool is_current(TimeMs now) const;
   // True if the source is current, and its daemon monitors the namespace.
   bool covers(std::string_view ns, TimeMs now) const;

@@ -179,7 +179,7 @@ Result<void> SourceReader::parse_rules_of(Source& source) {
   if (list != source.profile.rules) {
     Result<config::Settings> parsed = config::parse_rules(source.profile.rules, source.profile.cluster.url);
     if (!parsed) {
-      return Error{Errc::kMalformed, fmt::format("{}: cannot use the daemon's rules: {}. Use the daemon's version",
+      return Error{Errc::kMalformed, fmt::format("{}: cannot use the daemon's settings: {}. Use the daemon's version",
                                                  source.location, parsed.error().text())};
     }
     list = source.profile.rules;

@@ -68,9 +68,9 @@ ClusterSettings Sources::add_rules_to(ClusterSettings own) const {
 std::string describe_history(const Source& source, TimeMs now) {
   const std::string age = format_duration(Duration{std::max<TimeMs>(0, now - source.poll_ms)});
   if (source.kind == Source::Kind::kDaemon)
-    return fmt::format("{}: using the history and rules of the daemon, which polled {} ago", source.location, age);
+    return fmt::format("{}: using the history and settings of the daemon, which polled {} ago", source.location, age);
   return fmt::format("{}: using the history {}that the daemon saved {} ago{}", source.location,
-                     source.rules ? "and rules " : "", age, source.rules ? "" : ", without its rules");
+                     source.rules ? "and settings " : "", age, source.rules ? "" : ", without its settings");
 }
 
 std::string describe_namespaces(const std::vector<std::string>& namespaces) {

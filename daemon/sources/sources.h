@@ -46,7 +46,7 @@ struct Sources {
   std::vector<SourceProblem> problems;
 };
 
-// Returns a line such as "URL: using the history and rules that the daemon saved 2m ago".
+// Returns a line such as "URL: using the history and settings that the daemon saved 2m ago".
 std::string describe_history(const Source& source, TimeMs now);
 
 // Returns "shop/orders", or "shop/orders and 2 more namespaces". `namespaces` must not be empty.

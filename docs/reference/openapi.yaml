@@ -95,7 +95,7 @@ paths:
 
   /api/v1/state:
     get:
-      summary: The history and rules of one cluster, for the commands scan, explain, plan and tidemark-cleanup.
+      summary: The history and settings of one cluster, for the commands scan, explain, plan and tidemark-cleanup.
       description: >-
         The body has the format of the state file, which lib/history/state/state.proto describes. It has the owner of each subscription instead
         of the owner rules. Without `tenant`, `namespace` and `topic`, it has all topics and the time series.

@@ -152,7 +152,7 @@ struct PlanSource {
   config::Bookies bookies;
   // The proxy URL if it was given with --set. A URL from the configuration file is omitted: it may hold a password.
   std::string proxy_url = {};
-  std::vector<std::string> daemons = {};  // the URLs of the daemons whose history and rules were used
+  std::vector<std::string> daemons = {};  // the URLs of the daemons whose history and settings were used
   // The words of `tidemark plan` that chose the subscriptions, such as "--owner=search". Nullopt if they are unknown.
   std::optional<std::vector<std::string>> selected_by = {};
 };

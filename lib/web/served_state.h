@@ -1,5 +1,5 @@
 #pragma once
-// GET /api/v1/state, from which commands get a daemon's history and rules.
+// GET /api/v1/state, from which commands get a daemon's history and settings.
 
 #include <memory>
 #include <span>

@@ -52,7 +52,7 @@ struct ExecutionState {
   // Waits until the rate limit allows a deletion, and gets the current rules. Returns false if the run must stop.
   bool wait_for_next_removal();
 
-  // Gets the current history and rules from the caller. An error stops the run.
+  // Gets the current history and settings from the caller. An error stops the run.
   void read_rules();
 
   // Reads the namesakes of the subscriptions that the run has yet to check. Gives up if the run must stop.

@@ -48,7 +48,7 @@ class StateIsUsed(SavedState):
         result = self.run_command("plan")
         self.assertEqual((result.code, result.err.count("tidemark: ")), (0, 1), result)
         self.assertRegex(
-            result.err, rf"tidemark: {self.file}: using the history and rules that the daemon saved \S+( \S+)? ago\n"
+            result.err, rf"tidemark: {self.file}: using the history and settings that the daemon saved \S+( \S+)? ago\n"
         )
         self.assertIn("1 subscription in 1 group. Approving the whole plan would free 20.0 kB.", result.err)
         self.assertNotIn("inactivity is an estimate", result.out)
