@@ -1,5 +1,5 @@
 # A pod in which to run commands if Tidemark is a sidecar. It has the sidecar's configuration and credentials, and asks the sidecar for its history.
-# Copy it, set the image, and create it in Pulsar's namespace. See docs/kubernetes.md.
+# Copy it, set the image, and create it in Pulsar's namespace. See docs/sidecar.md.
 apiVersion: v1
 kind: Pod
 metadata:

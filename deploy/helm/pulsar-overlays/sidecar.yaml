@@ -1,5 +1,5 @@
 # Values for apache/pulsar-helm-chart that run Tidemark as a native sidecar (Kubernetes 1.29 or later). The container in the
-# first broker pod monitors the whole cluster. In the other pods it idles. See docs/kubernetes.md.
+# first broker pod monitors the whole cluster. In the other pods it idles. See docs/sidecar.md.
 #
 # Set the image below. The names assume a release called "pulsar".
 # Helm replaces lists, so add any extraObjects, broker.initContainers and broker.extraVolumes that you already use.

@@ -138,7 +138,7 @@ persistence:
   storageClass: ""
 
 # A CronJob that announces the listed groups, and removes them with their unread messages once the notice period has passed.
-# See docs/kubernetes.md#clean-up-on-a-schedule.
+# See docs/kubernetes-cleanup.md.
 cleanup:
   enabled: false
   # Required. Values for `tidemark-cleanup --approve`: groups as a scan prints them, such as storefront-*, or exact names.

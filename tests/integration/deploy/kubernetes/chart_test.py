@@ -399,7 +399,7 @@ def test_relabelings_and_the_scrape_timeout_reach_the_scrape_object(operator, sc
 
 
 def test_command_in_the_guide_renders_only_the_rules_and_dashboards_for_a_sidecar():
-    guide = (ROOT / "docs/kubernetes.md").read_text().replace("\\\n", "")
+    guide = (ROOT / "docs/sidecar.md").read_text().replace("\\\n", "")
     arguments = re.search(r"helm template tidemark deploy/helm/tidemark (.*)\| kubectl apply", guide)[1].split()
     text = run_tool("helm", "template", "tidemark", CHART, *arguments).stdout
     assert set(by_name(yaml.safe_load_all(text))) == {"VMRule/tidemark", "ConfigMap/tidemark-dashboards"}
