@@ -129,7 +129,7 @@ std::vector<Key> restore_section_keys() {
   const auto in = kInRestore;
   return {
       row("restore.prometheus_url", in(&Restore::prometheus_url), Text{check_prometheus_url}, "URL of a Prometheus-compatible server that has the cluster's past metrics, without `/api/v1/query`. Tidemark reads idle times and trends from that server. Same as `--prometheus`."),
-      row("restore.timeout", in(&Restore::timeout), kTimeoutRange, "How long a poll waits for Prometheus. After this time, the poll continues without the past metrics."),
+      row("restore.timeout", in(&Restore::timeout), kTimeoutRange, "How long a poll waits for Prometheus. After this time, the poll continues with the metrics that it has read so far."),
       row("restore.interval", in(&Restore::interval), kIntervalRange, "Minimum time between two attempts to read past metrics."),
       http_header_key("values", &HttpHeader::values, Text{check_no_control_characters, true}, "Values of a [request header](../prometheus-history.md#headers-for-prometheus), such as Mimir's `X-Scope-OrgID`. They may be secrets, so `--set` refuses them."),
       http_header_key("secrets", &HttpHeader::secrets, Text{check_no_control_characters, true}, "Same as `values`. The key exists so that you can copy `http_headers` from a Prometheus configuration."),
@@ -142,7 +142,7 @@ std::vector<Key> poll_section_keys() {
   return {
       row("poll.interval", in(&Poll::interval), kIntervalRange, "How often to fetch broker stats. By default, brokers refresh their stats once per minute."),
       row("poll.topology_interval", in(&Poll::topology_interval), kIntervalRange, "How often to list namespaces, policies and topics. Every poll lists the brokers and bookies."),
-      row("poll.topic_requests_per_second", in(&Poll::topic_requests_per_second), NumberOrAuto<double>{kRequestRateRange}, "Maximum rate of requests for a single topic's stats, per broker. `auto` starts at 5, and rises to 500 when many topics are waiting."),
+      row("poll.topic_requests_per_second", in(&Poll::topic_requests_per_second), NumberOrAuto<double>{kRequestRateRange}, "Maximum rate of per-topic stats requests to each broker, for all of its topics together. `auto` starts at 5, and rises to 500 when many topics are waiting."),
       row("poll.metadata_requests_per_second", in(&Poll::metadata_requests_per_second), NumberOrAuto<double>{kRequestRateRange}, "Maximum rate of `internal-info` requests, per cluster. These read unloaded topics from the metadata store. `auto` starts at 20, and rises to 500 when many topics are waiting."),
       row("poll.requests_in_flight", in(&Poll::requests_in_flight), NumberOrAuto<int>{{1, 64}}, "Maximum number of concurrent stats requests per broker; `auto` is 2 for the daemon, and rises to 16 in a scan while the broker responds quickly."),
       row("poll.request_timeout", in(&Poll::request_timeout), kTimeoutRange, "Timeout for each request other than broker stats."),
@@ -187,7 +187,7 @@ std::vector<Key> other_section_keys() {
           "forecast then treats 1/14 of the value as one day. With `14m`, it expects daily traffic to repeat every "
           "minute."),
       row("detect.disk_min_history", at(&Settings::detect, &Detect::disk_min_history), kDetectionPeriodRange, "History that Tidemark needs to forecast a backlog quota. A disk trend needs two days of history, or two thirds of this value if that is longer. Must be at least 1/20 of `detect.disk_window`."),
-      row("detect.held_min_bytes", at(&Settings::detect, &Detect::held_min_bytes), SizeRange{0, 1LL << 60}, "Report a topic for storing data that no cursor needs only if that data has at least this size."),
+      row("detect.held_min_bytes", at(&Settings::detect, &Detect::held_min_bytes), SizeRange{0, 1LL << 60}, "The rule `held_without_cursor` reports a topic only if the topic stores at least this much acknowledged data."),
       row("origins[].pattern", at(&Settings::origins, &Origin::pattern), Text{check_regex_syntax, true}, "RE2 pattern that can match any part of a subscription's name. The first matching entry wins, and overrides the built-in patterns."),
       row("origins[].origin", at(&Settings::origins, &Origin::origin), one_of({"per_instance", "batch_job", "test_or_dev", "function_or_sink", "reader_like", "named"}), "Kind of client that creates the matching subscriptions."),
       row("origins[].group", at(&Settings::origins, &Origin::group), Text{check_group_name}, "Puts the matching subscriptions of each namespace in one group, which the scan shows as `{group:NAME}`. A cleanup asks once for the whole group."),

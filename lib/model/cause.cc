@@ -74,8 +74,9 @@ constexpr std::array<CauseDescriptor, static_cast<std::size_t>(Cause::kOtherFile
      "Deleted ledgers on a bookie whose garbage collector has stopped."},
     {Cause::kCompactionSuspended, Category::kDeleted, Loss::kNothing, "compaction_suspended", "deleted",
      FindingCause::kNone,
-     "Deleted ledgers on a bookie that has suspended compaction. Their bytes are counted under the step `deleted`, "
-     "not under this step."},
+     "Deleted ledgers on a bookie that has suspended compaction. The step `compaction_suspended` has no bytes of its "
+     "own, "
+     "because the step `deleted` includes them."},
     {Cause::kUncollected, Category::kDeleted, Loss::kNothing, "deleted", "unreferenced", FindingCause::kNone,
      "Ledgers that were probably deleted since the last garbage collection."},
     {Cause::kMarkedOffloaded, Category::kFailedOffload, Loss::kNothing, "offload", "unreferenced", FindingCause::kNone,

@@ -77,7 +77,7 @@ extern constexpr Rule kRule{
     .description =
         "Pulsar's subscription expiration can delete a needed subscription with its backlog. A subscription counts as "
         "needed if it is kept, silenced or protected, has an entry in detect.overrides, or belongs to a periodic job.",
-    .needs = "One poll, or two observed pauses of a periodic job.",
+    .needs = "One poll. To count a subscription as a periodic job, Tidemark must first observe two of its pauses.",
     .remedy = "Turn off the subscription expiration, or raise its time above 1.5 times the consumer's longest pause.",
     .check_topic = check,
 };

@@ -217,7 +217,8 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .reads_internal_stats = true,
     .description =
-        "A backlog is at 85% of a quota that blocks or rejects producers, or will reach it. A reached quota is "
+        "A backlog is at 85% of a quota that blocks or rejects producers, or is forecast to reach the full quota. A "
+        "reached quota is "
         "critical while the topic is loaded.",
     .needs =
         "One poll. For a backlog below 85% of a size quota, the forecast needs polls for the length of "
