@@ -665,8 +665,7 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
   add_daemon_option(app, arguments.common)
       ->description(
           "Check the history and settings of this `tidemark serve`; repeat it for shards. With `none`, remove without "
-          "a "
-          "daemon (default: $TIDEMARK_DAEMON, the plan's, or port 10920 on this host)");
+          "a daemon (default: $TIDEMARK_DAEMON, the plan's, or port 10920 on this host)");
   add_state_option(
       app, arguments.common,
       "Check the history and settings that `tidemark serve` saves in this directory (default: the plan's)");
@@ -681,9 +680,9 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
 Exit status:
   0  Every approved subscription was removed, skipped or already gone,
      or there was nothing to do
-  1  A step failed or was refused, a bookie is left read-only, or the run
-     stopped early. For a dry run: the bookie check or a compaction would
-     be refused
+  1  A removal, notice or compaction failed or was refused, a bookie is left
+     read-only, or the run stopped early. For a dry run: the state of the
+     bookies would prevent a removal or a compaction
   2  Nothing removed: wrong arguments, plan or cluster, or no confirmation
   3  Nothing removed: the cluster did not respond or rejected the credentials)");
   try {
