@@ -177,7 +177,8 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
      "unreferenced (ledgers of no topic) and remainder. The remainder includes excluded namespaces and other shards.",
      export_disk_used_bytes},
     {"tidemark_disk_category_bytes",
-     "Used space by the bars of tidemark scan, such as no_consumer, including replicas. With shards or without the "
+     "Used space, including replicas. Each category, such as no_consumer, is one bar in the chart of tidemark scan. "
+     "With shards or without the "
      "bookies' metrics, it omits the remainder.",
      export_disk_bytes_by_category},
     {"tidemark_disk_growth_bytes_per_second",

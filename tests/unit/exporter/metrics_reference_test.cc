@@ -67,7 +67,7 @@ label_replace(
 and on (topic, subscription) tidemark_finding{rule="abandoned"}
 ```
 
-If Prometheus scrapes several Pulsar clusters, add label matchers that select the same cluster to both metrics.
+If Prometheus scrapes several Pulsar clusters, add a label matcher to each of the two metrics, so that both select the same cluster.
 )page";
 
 std::string heading(std::string_view title) {
