@@ -117,14 +117,18 @@ std::optional<MainCause> main_cause_of_cluster(const Situation& situation, const
 }
 
 // Returns the category in which the listed owners' subscriptions hold the most data. A ledger that several cursors pin
-// is in the row of the slowest, which may be another owner's, so the size is at least what one row pins.
+// is in the row of the slowest, which may be another owner's, so a row that pins more than all listed rows hold counts
+// with what it pins.
 std::optional<MainCause> main_cause_of_owners(const DiskUsage& usage) {
   std::map<Category, Size> held;
-  for (const Usage& row : usage.rows) {
-    if (row.is_listed && row.cursors) held[category_of(row.cause)] += row.size;
-  }
+  Size total;
   for (const Usage& row : usage.rows) {
     if (!row.is_listed || !row.cursors) continue;
+    held[category_of(row.cause)] += row.size;
+    total += row.size;
+  }
+  for (const Usage& row : usage.rows) {
+    if (!row.is_listed || !row.cursors || row.cursors->pinned.disk_bytes <= total.disk_bytes) continue;
     Size& size = held[category_of(row.cause)];
     if (row.cursors->pinned.disk_bytes > size.disk_bytes) size = row.cursors->pinned;
   }

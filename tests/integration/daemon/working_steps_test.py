@@ -78,6 +78,14 @@ def test_scan_for_a_small_owner_leads_with_its_own_size_and_step(days):
     assert [step["cause"] for step in steps[1:]] == ["capacity"]
 
 
+def test_scan_for_an_owner_calls_no_data_a_leak_that_its_kept_subscription_needs():
+    subscriptions = [gone(name, properties={"owner": "team-catalog"}) for name in ("cart-cache", "yearly")]
+    with cluster([DailyTopic("prices", *subscriptions, gb=1.8)], 84) as (broker, _, settings):
+        settings |= {"silences.0.subscription": "yearly", "silences.0.reason": "runs in January"}
+        screen = run("scan", broker.url, *options(settings), "--owner", "team-catalog").out
+    assert re.match(r"For team-catalog, about \d+\.\d GB is held by silenced", screen), screen
+
+
 def test_step_for_the_remainder_leads_to_the_index_and_the_journal():
     with cluster([DailyTopic("orders", days=2)], 88) as (broker, [bookie], settings):
         bookie.live_bytes = 4 * 10**9
