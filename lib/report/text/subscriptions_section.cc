@@ -101,6 +101,8 @@ TableRow short_row(const results::Group& group) {
                 size_cell(group, group.pinned.pinned_bytes, group.pinned.pinned_complete)};
 
   if (is_held_by_consumer(worst)) row.notes.push_back("held by " + advice::consumer_identity_text(*worst.holder));
+  if (const std::size_t kept = group.silenced + group.protected_members; kept > 0 && !is_muted(worst))
+    row.notes.push_back("PINNED includes " + counted(kept, "silenced or protected member"));
   if (worst.kept_by_retention) row.notes.emplace_back(kKeptByRetentionNote);
   const std::int64_t offloaded = std::max(group.pinned.offloaded.pinned, offloaded_or_zero(worst).pinned);
   if (offloaded > 0) row.notes.push_back("pins " + bytes_text(group.pinned.pinned_bytes, offloaded));
