@@ -144,8 +144,12 @@ Result<void> check_credentials_stay(const std::vector<config::Cluster>& in_file,
                                     const std::vector<config::Cluster>& clusters) {
   for (std::size_t i = 0; i < in_file.size(); ++i) {
     const config::Cluster& configured = in_file[i];
-    if (!configured.has_credentials() || configured.url.empty() || urls::has_all_hosts(configured.url, clusters[i].url))
-      continue;
+    if (!configured.has_credentials() || clusters[i].url.empty()) continue;
+    if (configured.url.empty()) {
+      return Error{Errc::kConfig,
+                   "the file has credentials but no URL. Add the cluster's `url` to the file, or pass --config FILE"};
+    }
+    if (urls::has_all_hosts(configured.url, clusters[i].url)) continue;
     return Error{Errc::kConfig, "the configured credentials go only to " + urls::redact(configured.url) +
                                     ". To send them to another server, also pass --config FILE"};
   }

@@ -84,8 +84,12 @@ def test_recording_ignores_the_url_variable(other, monkeypatch):
     assert (run("replay", "file").code, run("plan", "--from", "file").code, other.requests) == (1, 0, [])
 
 
+@pytest.mark.parametrize("has_url", [True, False], ids=["another URL", "no URL"])
 @pytest.mark.parametrize("way", ["argument", "variable", "set", "client.conf"])
-def test_credentials_go_only_to_the_url_of_their_file(other, prod_config, monkeypatch, way):
+def test_credentials_go_only_to_the_url_of_their_file(other, prod_config, monkeypatch, way, has_url):
+    if not has_url:
+        pathlib.Path("token").write_text(TOKEN)
+        prod_config = write_config("no-url.yml", clusters=[{"auth": {"token_file": "token"}}])
     monkeypatch.setenv("TIDEMARK_CONFIG", prod_config)
     if way == "variable":
         monkeypatch.setenv("TIDEMARK_URL", other.url)
