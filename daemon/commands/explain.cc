@@ -137,13 +137,15 @@ std::optional<Explained> explain_removed_matches(const results::Evaluation& eval
 }
 
 // Catches a cluster URL in the place of TOPIC or SUBSCRIPTION. A real subscription name can start with "http://", so
-// such a name is accepted if the cluster is given separately.
+// such a name is accepted if another argument names the cluster.
 Result<void> check_url_is_last(const ExplainArguments& arguments) {
   constexpr std::string_view kUsageText =
       "tidemark explain TOPIC SUBSCRIPTION URL, or tidemark explain TENANT/NAMESPACE PATTERN URL";
   const auto is_url = [](std::string_view text) { return text.starts_with("http://") || text.starts_with("https://"); };
   if (is_url(arguments.topic)) return Error{Errc::kConfig, fmt::format("the URL comes last: {}", kUsageText)};
-  const bool has_cluster = !arguments.common.url.empty() || !arguments.common.config.empty();
+  const ConfigArguments& given = arguments.common;
+  const bool has_cluster = (!given.url.empty() && !given.has_url_from_environment) ||
+                           (!given.config.empty() && !given.has_config_from_environment);
   if (is_url(arguments.subscription) && !has_cluster)
     return Error{Errc::kConfig, fmt::format("the subscription is missing: {}", kUsageText)};
   return {};

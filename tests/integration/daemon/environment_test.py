@@ -77,6 +77,12 @@ def test_url_variable_completes_a_configuration_without_clusters(other, monkeypa
     assert [row["subscription"] for row in plan["remove"]] == ["old"]
 
 
+def test_explain_does_not_take_the_url_for_a_subscription(other, monkeypatch):
+    monkeypatch.setenv("TIDEMARK_URL", other.url)
+    result = run("explain", "acme/shop/orders", other.url)
+    assert result.code == 2 and "the subscription is missing" in result.err, result
+
+
 def test_recording_ignores_the_url_variable(other, monkeypatch):
     monkeypatch.setenv("TIDEMARK_URL", other.url)
     assert run("record", "--out", "file").code == 0
