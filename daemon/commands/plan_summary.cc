@@ -178,7 +178,7 @@ std::string omitted_subscription_counts(const results::Evaluation& evaluation) {
   if (const auto unused = std::exchange(omitted[model::State::kUnused], 0); unused > 0) {
     text += fmt::format(
         "Not listed: {} with a chosen name, whose consumer may only be scaled to zero. To select one, pass "
-        "--subscription NAME.\n",
+        "--group NAME --include-idle.\n",
         counted(unused, "unused subscription"));
   }
   std::vector<std::string> counts;
@@ -187,9 +187,9 @@ std::string omitted_subscription_counts(const results::Evaluation& evaluation) {
       counts.push_back(counted(omitted[state.state], fmt::format("{} subscription", state.name)));
   }
   if (!counts.empty()) {
-    text +=
-        fmt::format("Not listed: {} that may have had a consumer recently. To select one, pass --subscription NAME.\n",
-                    fmt::join(counts, " and "));
+    text += fmt::format(
+        "Not listed: {} that may have had a consumer recently. To select one, pass --group NAME --include-idle.\n",
+        fmt::join(counts, " and "));
   }
   if (unknown > 0)
     text +=

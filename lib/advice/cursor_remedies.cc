@@ -222,7 +222,7 @@ Remedy ask_about_consumer(const Situation& situation, CursorRows rows) {
   const std::string_view topic = rows.front()->topic;
   const bool is_group = first.has_several_names || first.has_several_topics;
   const std::string_view scope = is_group ? model::namespace_of(topic) : topic;
-  const std::string name = is_group ? make_subscription_glob(first) : std::string(first.largest.cursor);
+  const std::string name(is_group ? first.largest.group : first.largest.cursor);
   std::vector<const Usage*> left_by_restarts;
   std::vector<const Usage*> may_return;
   std::ranges::partition_copy(rows, std::back_inserter(left_by_restarts), std::back_inserter(may_return),

@@ -14,13 +14,6 @@
 namespace tidemark::advice {
 namespace {
 
-bool selects_only_groups(const model::Selection& selection) {
-  const auto are_groups = [](const model::NameGlobs& globs) {
-    return std::ranges::all_of(globs.all(), model::has_placeholder);
-  };
-  return are_groups(selection.names) && std::ranges::all_of(std::views::values(selection.members), are_groups);
-}
-
 // Returns the selection without its globs. The places of `members` become topics, or else namespaces.
 model::Selection without_globs(model::Selection selection) {
   const bool are_topics = std::ranges::all_of(std::views::keys(selection.members), model::is_topic_place);
@@ -50,13 +43,17 @@ std::set<std::pair<std::string_view, std::string_view>> listed_now_or_later(cons
 }  // namespace
 
 model::Selection with_group_names(const Situation& situation, model::Selection by_globs) {
-  if (!by_globs.has_names() || !selects_only_groups(by_globs)) return by_globs;
+  if (!by_globs.has_names()) return by_globs;
   model::Selection by_groups = without_globs(by_globs);
   plan::Request request{.selection = by_globs};
+  bool has_only_whole_groups = true;
   request.on_member = [&](const results::Subscription& one, const auto& /*member*/, auto /*partitions*/) {
     by_groups.groups.insert(one.group);
+    const std::vector<std::string_view> globs = by_globs.matching_globs(results::subject_of(one));
+    if (std::ranges::count(globs, model::group_name_to_glob(one.group)) == 0) has_only_whole_groups = false;
   };
   const plan::Decision wanted = plan::decide(situation.snapshot, situation.listed(), request);
+  if (!has_only_whole_groups) return by_globs;
   // The printed --group replaces that of the running command, so it must not select more.
   const model::NameSet& given = situation.listed().listed_groups();
   if (by_groups.groups.empty() || (!given.empty() && !std::ranges::includes(given, by_groups.groups))) return by_globs;
