@@ -126,9 +126,9 @@ std::string left_out_line(const ApprovePattern& pattern, const plan::Removals& r
     options.insert((name.starts_with('-') ? "--approve=" : "--approve ") + formats::quote_for_shell(name));
   }
   if (count == 0) return {};
-  return fmt::format("--approve '{}' leaves out {}, because it {}. To remove {} too, add: {}", pattern.text(),
+  return fmt::format("--approve '{}' leaves out {}, because that pattern {}. To remove {} too, add: {}", pattern.text(),
                      counted(count, "subscription"),
-                     pattern.is_group_name() ? "can only mean a group of that name" : "matches only generated names",
+                     pattern.is_group_name() ? "means only the group of that name" : "matches only generated names",
                      count == 1 ? "it" : "them",
                      formats::abbreviated_list(options, {.max_shown = kMaxOptions, .separator = " "}));
 }

@@ -98,7 +98,7 @@ Result<GivenKeeps> find_given_keeps(const CleanupArguments& arguments, const mod
     if (keep.is_for_other_cluster) {
       given.for_other_cluster.push_back(keep);
     } else if (has_end || !named.contains({keep.topic, keep.subscription})) {
-      given.requests.push_back({keep.topic, keep.subscription, default_keep_reason("in a plan, and stored")});
+      given.requests.push_back({keep.topic, keep.subscription, default_keep_reason("by a cleanup plan")});
     }
   }
   return given;

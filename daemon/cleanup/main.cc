@@ -118,7 +118,8 @@ class Cleanup {
       return {};
     }
     if (!arguments_.apply) {
-      print_line(fmt::format("With --apply, {} would be stored in Pulsar.", counted(keeps.requests.size(), "keep")));
+      print_line(fmt::format("With --apply, {} would be stored in Pulsar, unless already there.",
+                             counted(keeps.requests.size(), "keep")));
       return {};
     }
     if (auto connected = cluster_.connect(plan_, settings_.cluster.namespaces); !connected) return connected;

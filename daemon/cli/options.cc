@@ -75,7 +75,7 @@ Result<void> override_url(config::Cluster& cluster, const std::string& url) {
   const bool may_add_hosts = urls::has_all_hosts(url, cluster.url) && !cluster.has_credentials();
   // An invalid URL is reported later, when the whole configuration is validated.
   if (cluster != url_only && !may_add_hosts && urls::parse_cluster_url(cluster.url) && urls::parse_cluster_url(url)) {
-    return Error{Errc::kConfig, "the configured name, auth, tls and bookies settings belong to " + cluster.url +
+    return Error{Errc::kConfig, "the cluster's settings in the configuration belong to " + cluster.url +
                                     ". Omit the URL, or use --set clusters.0.url=URL to apply them to another server"};
   }
   cluster.url = url;

@@ -47,7 +47,7 @@ std::string explanation_text(const Explained& one, std::size_t width) {
   const report::KeepCommands& keep = explanation.keep;
   if (!keep.end.empty()) text += "\n";
   if (!keep.set.empty()) text += fmt::format("To keep it:\n  {}\n", keep.set);
-  if (!keep.end.empty()) text += "To end the keep:\n";
+  if (!keep.end.empty()) text += keep.set.empty() ? "To end the keep:\n" : "To end that keep later:\n";
   add_commands(keep.end);
   if (!explanation.remedy.empty()) text += "\nNext steps:\n";
   add_sentences(explanation.remedy);

@@ -283,7 +283,7 @@ void print_next_step_after_plan(const PlanArguments& command, const plan::Plan& 
   const bool is_yaml = command.format.empty() || command.format == "yaml";
   if (std::error_code ignored; !is_yaml || !std::filesystem::is_regular_file(command.out, ignored)) return;
   if (!plan.source.daemons.empty())
-    std::cerr << "The command below removes at once. To give the owners 30 days to answer, add --notice 30d.\n";
+    std::cerr << "To give the owners 30 days to answer before a removal, add --notice 30d to the command below.\n";
   std::cerr << "Nothing is approved yet. Next, decide on each group; nothing is removed until you confirm:\n"
             << "  tidemark-cleanup " << report::quote_for_shell(command.out) << " --apply"
             << (plan.reached_bookie_admin_api ? " --compact" : "") << connection_options(command.common) << "\n";

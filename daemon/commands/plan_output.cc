@@ -61,7 +61,7 @@ Result<void> PlanOutput::check_keeps_are_stored(const plan::Plan& replaced) cons
   if (replaced.source.url.empty()) command += " --url " + formats::quote_for_shell((*session)->url());
   return Error{
       Errc::kConfig,
-      fmt::format("--out: {} has {} that Pulsar lacks, such as for '{}' on {}. Choose another "
+      fmt::format("--out: {} has {} that Pulsar lacks. One is for '{}' on {}. Choose another "
                   "file, or first store the plan's keeps in Pulsar, which removes nothing:\n  {}{}",
                   file_, counted(missing->size(), "keep"), formats::escape_unprintable(missing->front().subscription),
                   formats::escape_unprintable(missing->front().topic), command,

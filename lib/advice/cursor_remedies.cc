@@ -248,7 +248,7 @@ Remedy ask_about_kept_backlog(const Usage& row) {
       cursor.silence ? "kept or silenced on purpose" : "allowed to be idle this long (detect.overrides)";
   if (cursor.protection != model::Protection::kNone)
     reason = fmt::format("protected: {}", descriptor_of(cursor.protection).reason);
-  return {fmt::format("Keep {}, and ask its owner about the backlog; it is {}.", row.object, reason)};
+  return {fmt::format("Ask the owner of {} about its backlog. The subscription is {}.", row.object, reason)};
 }
 
 Remedy subscribe_to_all_partitions(const Usage& row) {

@@ -405,9 +405,9 @@ class StepBuilder {
     } else if (step.outcome && !step.outcome->freed.has_data() && step.benefit == Benefit::kEndsRisk) {
       step.remedy.reason = "This removal frees no space yet, but stops the growth.";
     } else if (!step.outcome && step.remedy.reason.empty() && pinned.topic_bytes > 0) {
-      const std::string_view one_row = rows.front()->cursors->has_several_names ? "They pin" : "It pins";
-      step.remedy.reason =
-          fmt::format("{} {}.", rows.size() > 1 ? "They hold about" : one_row, format_bytes(pinned.topic_bytes));
+      const std::string_view one_row = rows.front()->cursors->has_several_names ? "The subscriptions pin" : "It pins";
+      step.remedy.reason = fmt::format("{} {}.", rows.size() > 1 ? "The subscriptions hold about" : one_row,
+                                       format_bytes(pinned.topic_bytes));
     }
     return step;
   }

@@ -37,7 +37,7 @@ Result<Plan> narrow_plan(Plan plan, const model::Selection& selection) {
   std::erase_if(plan.groups, [](const PlannedGroup& group) { return group.members.empty(); });
   if (!plan.groups.empty() || plan.unselected.empty()) return plan;
   return Error{Errc::kConfig,
-               "the plan lists no subscription that --group, --owner, --tenant, --namespace and --topic select"};
+               "your selection matches none of the plan's subscriptions; compare its names with the plan"};
 }
 
 }  // namespace tidemark::plan

@@ -274,7 +274,7 @@ std::string skips_sentences(const Decision& decision) {
 }
 
 std::string describe(const Decision& decision) {
-  std::string text = "A plan lists no subscription now.";
+  std::string text = "The plan would be empty now.";
   if (!decision.listed.empty()) {
     const bool frees_nothing = decision.frees.known && !decision.frees.has_data();
     text = fmt::format("The plan lists {}, whose removal frees {}.", counted(decision.listed.size(), "subscription"),

@@ -69,13 +69,13 @@ std::string inactivity_source_sentence(const model::CursorVerdict& cursor, TimeM
   const std::optional<std::string_view> source = cursor.details.get<std::string_view>("not_active_after_source");
   if (!is_consumerless(cursor.state) || !source || !is_at_or_before(since_ms + kShortestEvidence, now)) return {};
   const OptionalTime confirmed_ms = cursor.age.confirmed_since_ms;
-  std::string certainty = "is confirmed";
+  std::string certainty = "That time is confirmed";
   if (is_at_or_before(confirmed_ms + kShortestEvidence, now)) {
-    certainty = fmt::format("is an estimate, of which the last {} is confirmed", elapsed_text(*confirmed_ms, now));
+    certainty = fmt::format("Only the last {} is confirmed", elapsed_text(*confirmed_ms, now));
   } else if (confirmed_ms) {
-    certainty = "is an unconfirmed estimate";
+    certainty = "That time is an unconfirmed estimate";
   }
-  return fmt::format("The inactive time of {} comes from {}, and {}.", elapsed_text(*since_ms, now),
+  return fmt::format("The inactive time of {} comes from {}. {}.", elapsed_text(*since_ms, now),
                      *source == history::kPollsSourceName ? "Tidemark's polls" : *source, certainty);
 }
 

@@ -98,8 +98,9 @@ void add_remedy(const advice::Situation& situation, const results::Group& group,
   const auto is_recent = [](const plan::Member& one) { return one.skip->reason == plan::SkipReason::kRecentlyUsed; };
   if (std::ranges::none_of(decision.skipped, is_recent)) return;
   const Duration threshold = situation.evaluation.abandoned_after;
-  out.remedy.push_back(fmt::format("The plan waits {}, in case a consumer is reconnecting.",
-                                   threshold < detector::kMaxReconnectTime ? format_duration(threshold) : "an hour"));
+  out.remedy.push_back(
+      fmt::format("A plan lists a subscription only {} after its last use, in case its consumer is reconnecting.",
+                  threshold < detector::kMaxReconnectTime ? format_duration(threshold) : "an hour"));
 }
 
 void for_each_member(const results::Evaluation& evaluation, const results::Group& group,

@@ -22,8 +22,8 @@ std::string utc_minute_text(TimeMs at) {
 std::string notice_sentence(TimeMs first_due_ms, std::size_t announced, std::size_t members) {
   const std::string date = utc_minute_text(first_due_ms);
   if (members == 1) return fmt::format("Announced: it may be removed on or after {}.", date);
-  return fmt::format("Announced: {} of these {} subscriptions. The earliest removal is on {}.", announced, members,
-                     date);
+  const std::string share = announced == members ? "each" : std::to_string(announced);
+  return fmt::format("Announced: {} of these {} subscriptions. The earliest removal is on {}.", share, members, date);
 }
 
 std::string notice_sentence(const results::Group& group) {

@@ -46,7 +46,7 @@ std::optional<std::int64_t> ConnectedMembers::count(std::string_view group, cons
 }
 
 std::string connected_members_sentence(Naming naming, std::int64_t count) {
-  if (count == 0) return "No connected consumer has such a name.";
+  if (count == 0) return "No subscription with such a name has a consumer now.";
   const std::string consumers = counted(count, "connected consumer still has", "connected consumers still have");
   const std::string_view effect = naming == Naming::kNewEachStart ? ", so leftovers keep accumulating" : "";
   return fmt::format("{} such a name{}.", consumers, effect);

@@ -40,7 +40,7 @@ TEST_CASE("the evidence has the position, the creation, the last move and the so
         Sentences{"The cursor's markDeletePosition is 101:-1, and the topic's lastConfirmedEntry is 107:3.",
                   "The cursor was created 30d ago, at 2024-12-11 00:00 UTC.",
                   "The cursor last moved 9d ago, according to the broker.",
-                  "The inactive time of 9d comes from broker timestamps, and is confirmed."});
+                  "The inactive time of 9d comes from broker timestamps. That time is confirmed."});
 }
 
 TEST_CASE("the evidence gives only a bound for a move that the broker has not dated") {
@@ -62,7 +62,7 @@ TEST_CASE("the evidence of an old backlog has the last move") {
 TEST_CASE("the evidence says how much of an estimated age is confirmed") {
   model::CursorVerdict cursor = leak();
   cursor.age.confirmed_since_ms = kNow - (2 * kDay);
-  CHECK(evidence_of(cursor).back().ends_with("is an estimate, of which the last 2d is confirmed."));
+  CHECK(evidence_of(cursor).back().ends_with("Only the last 2d is confirmed."));
   cursor.age.confirmed_since_ms = kNow;
   CHECK(evidence_of(cursor).back().ends_with("is an unconfirmed estimate."));
 }
