@@ -29,8 +29,8 @@ def test_suspect_is_a_warning_but_is_not_planned_one_minute_after_a_broker_resta
         assert re.search(r"The plan is waiting for 1 subscription .* The wait ends in 5[89]m", plan.err), plan
         assert "The scan counts 40.0 kB more as reclaimable" in plan.err
         text = explain(broker, "gone")
-        assert "Backlog: 120 entries, at least 3" in text and "--subscription gone --skip-in-use" in text, text
-        assert "The plan waits an hour" in text
+        assert "Backlog: 120 entries, at least 3" in text and "--group gone --include-idle" in text, text
+        assert "only an hour after its last use" in text
 
 
 def test_the_plan_has_the_backlog_age():

@@ -78,7 +78,7 @@ TEST_CASE("the default plan leaves out an idle subscription, and a name selects 
 TEST_CASE("only one topic and an exact name accept that a subscription may be in use") {
   const Planned planned({left("cart", 10, 21 * kMinute)});
   CHECK(describe(planned.by_name("cart")) ==
-        "A plan lists no subscription now. The plan skips 1 subscription (possibly used recently).");
+        "The plan would be empty now. The plan skips 1 subscription (possibly used recently).");
   CHECK(planned.by_name("car*", /*skips_in_use=*/false).listed.empty());
   CHECK(planned.by_name("cart", /*skips_in_use=*/false).listed.at(0).may_be_in_use);
 }
@@ -86,7 +86,7 @@ TEST_CASE("only one topic and an exact name accept that a subscription may be in
 TEST_CASE("a subscription that could not be read is not said to be skipped, because the command reads again") {
   const plan::Decision decision{.skipped = {{.skip = plan::Skip{SkipReason::kUnread, ""}}}};
   CHECK(describe(decision) ==
-        "A plan lists no subscription now. Tidemark could not read the position or the stats of 1 subscription, which "
+        "The plan would be empty now. Tidemark could not read the position or the stats of 1 subscription, which "
         "a later plan may list.");
 }
 

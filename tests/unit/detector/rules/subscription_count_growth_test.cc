@@ -204,7 +204,7 @@ TEST_CASE("subscription_count_growth says that leftovers accumulate only while t
     cluster.add_cursor({.name = "web", .mark_delete = kCaughtUp, .consumers = 3});
     const auto found = cluster.findings();
     REQUIRE(found.size() == 1);
-    CHECK(found[0].summary == facts + "No connected consumer has such a name.");
+    CHECK(found[0].summary == facts + "No subscription with such a name has a consumer now.");
     CHECK(detail_of<std::int64_t>(found[0], "newest_created_ms") == days_ago(10));
     CHECK(detail_of<std::int64_t>(found[0], "connected") == 0);
     std::erase_if(cluster.topic.cursors, [](const auto& cursor) { return cursor.consumers == 0; });
