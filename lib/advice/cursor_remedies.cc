@@ -25,11 +25,15 @@ namespace {
 
 using formats::quote_for_shell;
 
+// True if the name of one subscription does not describe them all.
+bool needs_group_name(const Cursors& cursors) {
+  return cursors.has_several_names || !model::topics_of_group(cursors.largest.group).empty();
+}
+
 // Returns a --subscription pattern that matches the subscriptions.
 std::string make_subscription_glob(const Cursors& cursors) {
   const results::Subscription& one = cursors.largest;
-  const bool needs_group = cursors.has_several_names || !model::topics_of_group(one.group).empty();
-  return needs_group ? model::group_name_to_glob(one.group) : model::escape_as_glob(one.cursor);
+  return needs_group_name(cursors) ? model::group_name_to_glob(one.group) : model::escape_as_glob(one.cursor);
 }
 
 // Returns the subscriptions that the rows' labels name, such as "'cache-*' in shop/catalog".
@@ -222,7 +226,8 @@ Remedy ask_about_consumer(const Situation& situation, CursorRows rows) {
   const std::string_view topic = rows.front()->topic;
   const bool is_group = first.has_several_names || first.has_several_topics;
   const std::string_view scope = is_group ? model::namespace_of(topic) : topic;
-  const std::string name(is_group ? first.largest.group : first.largest.cursor);
+  std::string name = is_group ? model::escape_as_glob(first.largest.cursor) : std::string(first.largest.cursor);
+  if (needs_group_name(first)) name = first.largest.group;
   std::vector<const Usage*> left_by_restarts;
   std::vector<const Usage*> may_return;
   std::ranges::partition_copy(rows, std::back_inserter(left_by_restarts), std::back_inserter(may_return),
@@ -248,7 +253,8 @@ Remedy ask_about_kept_backlog(const Usage& row) {
       cursor.silence ? "kept or silenced on purpose" : "allowed to be idle this long (detect.overrides)";
   if (cursor.protection != model::Protection::kNone)
     reason = fmt::format("protected: {}", descriptor_of(cursor.protection).reason);
-  return {fmt::format("Ask the owner of {} about its backlog. The subscription is {}.", row.object, reason)};
+  return {fmt::format("{} {}, and ask its owner about the backlog; it is {}.", cursor.silence ? "Leave" : "Keep",
+                      row.object, reason)};
 }
 
 Remedy subscribe_to_all_partitions(const Usage& row) {

@@ -111,7 +111,7 @@ TEST_CASE("the removal of a large idle backlog is first, and includes a small ab
         std::set<std::string>{"acme/orders/old billing", "acme/orders/orders billing"});
   CHECK(step.remedy.command.text() ==
         "tidemark plan BROKER_URL --topic persistent://acme/orders/old --topic persistent://acme/orders/orders "
-        "--subscription billing --out plan.yaml");
+        "--group billing --include-idle --out plan.yaml");
 }
 
 TEST_CASE("idle backlogs that free enough space only together share one step") {
@@ -121,19 +121,21 @@ TEST_CASE("idle backlogs that free enough space only together share one step") {
   CHECK(scan.step(0).benefit == Benefit::kEndsRisk);
   CHECK(scan.step(0).remedy.command.text() ==
         "tidemark plan BROKER_URL --topic persistent://acme/books/books --topic persistent://acme/orders/orders "
-        "--subscription sync --out plan.yaml");
+        "--group sync --include-idle --out plan.yaml");
 }
 
 TEST_CASE("many small groups of idle subscriptions share one step") {
   std::vector<TestTopic> topics;
   std::set<std::string> expected;
-  std::string options;
+  std::string places;
+  std::string groups;
   for (const std::string color : {"blue", "gray", "green", "pink", "red"}) {
     for (const char* place : {"field", "hill", "lake", "stone", "wood"}) {
       const std::string name = color + place;
       topics.push_back(held_by(stopped(name, 5), name, 0.32));
       expected.insert(fmt::format("acme/{0}/{0} {0}", name));
-      options += fmt::format(" --select acme/{0}/{0} {0}", name);
+      places += fmt::format(" --topic persistent://acme/{0}/{0}", name);
+      groups += " --group " + name;
     }
   }
   FilledCluster cluster(0.88, topics);
@@ -141,7 +143,8 @@ TEST_CASE("many small groups of idle subscriptions share one step") {
   CHECK(scan.steps_for(Category::kNoConsumer).size() == 1);
   CHECK(scan.step(0).object.ends_with(" and 24 more subscriptions"));
   CHECK(planned_by(scan.step(0), cluster, scan) == expected);
-  CHECK(scan.step(0).remedy.command.text() == "tidemark plan BROKER_URL" + options + " --out plan.yaml");
+  CHECK(scan.step(0).remedy.command.text() ==
+        "tidemark plan BROKER_URL" + places + groups + " --include-idle --out plan.yaml");
 }
 
 TEST_CASE("the removal of an idle subscription is offered only if a disk has a warning") {
