@@ -243,6 +243,26 @@ TEST_CASE("a use that only a topic's last check shows keeps the name on all late
   CHECK(std::ranges::max(run.cluster.removed) < "t15");
 }
 
+TEST_CASE("a use while a topic waits for a slow one keeps the name on all later topics") {
+  const unsigned seed = GENERATE(range(1U, 11U));
+  CAPTURE(seed);
+  Crowd run(seed);
+  run.add_topics(30);
+  bool is_slow = false;
+  run.cluster.before_get = [&](const std::string& path) { is_slow = path.find("/t14/stats") != std::string::npos; };
+  run.cluster.choose_delay = [&] {
+    return std::exchange(is_slow, false) ? 5000 : 1 + static_cast<int>(run.random() % 10);
+  };
+  // When t14 is ready at last, the checks of the later topics have expired, and a consumer has visited t15.
+  run.before_delete = [&] {
+    if (run.cluster.removed.size() != 14) return;
+    run.cluster.steady_now += 3s;
+    run.cluster.topics.at(Crowd::topic(15))["close"].flow_ms = run.cluster.ago(kMinute);
+  };
+  run.apply_with_delays();
+  CHECK(std::ranges::max(run.cluster.removed) == "t14 close");
+}
+
 TEST_CASE("after an interrupt, no DELETE starts, and those under way are finished and logged") {
   const unsigned seed = GENERATE(range(1U, 6U));
   CAPTURE(seed);
