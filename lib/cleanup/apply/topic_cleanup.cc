@@ -213,8 +213,23 @@ class TopicCleanup {
     run_.order.begin_check(number_, run_.api.now());
   }
 
-  bool has_turn_to_delete() const {
-    return run_.order.may_remove(number_) && !run_.is_waiting_for_rate && run_.api.now() >= run_.next_deletion;
+  // Waits until the name is settled on all earlier topics, and then returns true. Returns false as soon as those topics
+  // advance while the check has expired, so that all waiting topics repeat their checks at the same time.
+  bool wait_for_earlier_namesakes(const plan::PlannedRemoval& removal) {
+    const auto count_unsettled = [&] { return run_.order.count_unsettled_before(number_, removal); };
+    const std::size_t at_first = count_unsettled();
+    run_.order.set_waiting(number_, &removal);
+    run_.scheduler.wait_until([&] {
+      const std::size_t unsettled = count_unsettled();
+      return unsettled == 0 || (unsettled < at_first && !has_fresh_inputs(batch_freshness_));
+    });
+    run_.order.set_waiting(number_, nullptr);
+    return count_unsettled() == 0;
+  }
+
+  bool has_turn_to_delete(const plan::PlannedRemoval& removal) const {
+    return run_.order.count_unsettled_before(number_, removal) == 0 && !run_.is_waiting_for_rate &&
+           run_.api.now() >= run_.next_deletion;
   }
 
   // Makes all inputs fresh at a moment at which a DELETE may leave. The caller must not wait before it sends one.
@@ -230,9 +245,9 @@ class TopicCleanup {
     while (true) {
       if (Result<void> read = refresh_inputs(removal, batch_freshness_, [this] { return start_batch(); }); !read)
         return read;
-      if (has_turn_to_delete()) return {};
+      if (has_turn_to_delete(removal)) return {};
       remember_use(removal);
-      run_.scheduler.wait_until([this] { return run_.order.may_remove(number_); });
+      if (!wait_for_earlier_namesakes(removal)) continue;
       const Scheduler::Section queue(run_.scheduler, run_.is_waiting_for_rate);
       run_.sleep_until(run_.next_deletion);
       if (must_stop()) return *run_.summary.stopped;
@@ -268,6 +283,7 @@ class TopicCleanup {
       return run_.audit_not_removed(removal, std::move(*failed));
     const Decision decision = decide_on(removal);
     if (!decision && asks_and_gets_confirmation(removal, decision.error())) return process(removal);
+    run_.order.settle(number_, removal);
     if (!decision) return run_.audit_not_removed(removal, skipped_for(decision.error()));
     const Recheck check = latest_check_;
     Outcome outcome{run_.approvals.is_approved(removal) ? Outcome::kRemoved : Outcome::kUnapproved};

@@ -2,10 +2,19 @@
 
 #include <algorithm>
 #include <ranges>
+#include <string_view>
+#include <utility>
 
 #include "cleanup/admin_api.h"
 
 namespace tidemark::cleanup {
+namespace {
+
+std::pair<std::string_view, std::string_view> name_in_namespace(const plan::PlannedRemoval& removal) {
+  return {two_part_namespace_of(removal.topic), removal.subscription};
+}
+
+}  // namespace
 
 std::size_t TopicOrder::max_topics() const {
   constexpr std::chrono::milliseconds kMaxWaitForRate{200};
@@ -30,7 +39,7 @@ bool TopicOrder::may_start(std::size_t topic, std::size_t limit) const {
 void TopicOrder::start(std::size_t topic, const plan::Removals& removals) {
   Topic started;
   for (const plan::PlannedRemoval* removal : removals) {
-    started.names.emplace(two_part_namespace_of(removal->topic), removal->subscription);
+    started.names.insert(name_in_namespace(*removal));
     started.partitions = std::max(started.partitions, removal->cursors.size());
   }
   const auto is_shared = [&](const auto& name) { return started.names.contains(name); };
@@ -55,13 +64,27 @@ void TopicOrder::begin_check(std::size_t topic, Time now) {
 }
 
 bool TopicOrder::may_ask(std::size_t topic) const {
-  return running_.begin()->first == topic && std::ranges::all_of(std::views::values(running_), &Topic::has_question);
+  return running_.begin()->first == topic && std::ranges::all_of(running_, [&](const auto& entry) {
+           const auto& [number, other] = entry;
+           return other.has_question ||
+                  (other.waiting != nullptr && count_unsettled_before(number, *other.waiting) > 0);
+         });
 }
 
-bool TopicOrder::has_earlier_namesake_before(std::size_t topic, Stage stage) const {
-  return std::ranges::any_of(running_.at(topic).earlier_namesakes, [&](std::size_t earlier) {
+void TopicOrder::settle(std::size_t topic, const plan::PlannedRemoval& removal) {
+  running_.at(topic).names.erase(name_in_namespace(removal));
+}
+
+std::size_t TopicOrder::count_unsettled_before(std::size_t topic, const plan::PlannedRemoval& removal) const {
+  const auto name = name_in_namespace(removal);
+  const auto has_name = [&](const auto& earlier) { return earlier.second.names.contains(name); };
+  return static_cast<std::size_t>(std::count_if(running_.begin(), running_.find(topic), has_name));
+}
+
+bool TopicOrder::may_begin_check(std::size_t topic) const {
+  return std::ranges::none_of(running_.at(topic).earlier_namesakes, [&](std::size_t earlier) {
     const auto found = running_.find(earlier);
-    return found != running_.end() && found->second.stage < stage;
+    return found != running_.end() && found->second.stage == Stage::kPreparing;
   });
 }
 

@@ -12,9 +12,9 @@
 
 namespace tidemark::cleanup {
 
-// Decides how the cleanups of several topics may overlap. Topics are numbered from 0 in the order of the plan. A topic
-// waits for the check of each earlier topic that has one of its subscription names, because a use found there protects
-// that name; see namesakes.h. It reads no clock, and is not thread-safe.
+// Decides how the cleanups of several topics may overlap. Topics are numbered from 0 in the order of the plan. A
+// removal waits for the last check of its namesakes on earlier topics, because a use found there protects that name;
+// see namesakes.h. It reads no clock, and is not thread-safe.
 class TopicOrder {
  public:
   using Time = std::chrono::steady_clock::time_point;
@@ -37,14 +37,20 @@ class TopicOrder {
 
   // The first check of the positions and consumers begins once the earlier namesakes' checks have begun, and at the
   // pace of the rate limit. It then ends about when its DELETE may leave.
-  bool may_begin_check(std::size_t topic) const { return !has_earlier_namesake_before(topic, Stage::kChecking); }
+  bool may_begin_check(std::size_t topic) const;
   Time next_check() const;
   void begin_check(std::size_t topic, Time now);
   void end_check(std::size_t topic) { running_.at(topic).stage = Stage::kChecked; }
-  bool may_remove(std::size_t topic) const { return !has_earlier_namesake_before(topic, Stage::kChecked); }
 
-  // A question blocks all I/O, so it waits until the other topics have finished or have a question too. No topic starts
-  // until this one has finished.
+  // A check can expire and be repeated, so a name is settled on a topic only when its removal is sent or skipped.
+  void settle(std::size_t topic, const plan::PlannedRemoval& removal);
+  // Counts the earlier topics on which the name of `removal` is not settled. The removal may be sent if there is none.
+  std::size_t count_unsettled_before(std::size_t topic, const plan::PlannedRemoval& removal) const;
+  // Records for which of its removals the topic waits for earlier topics, or with nullptr that it no longer waits.
+  void set_waiting(std::size_t topic, const plan::PlannedRemoval* removal) { running_.at(topic).waiting = removal; }
+
+  // A question blocks all I/O, so it waits until the other topics have finished, have a question too, or wait for an
+  // earlier topic. No topic starts until this one has finished.
   void announce_question(std::size_t topic) { running_.at(topic).has_question = true; }
   bool may_ask(std::size_t topic) const;
 
@@ -52,14 +58,13 @@ class TopicOrder {
   enum class Stage : std::uint8_t { kPreparing, kChecking, kChecked };
   struct Topic {
     std::set<std::size_t> earlier_namesakes;  // the topics with one of its names that were running at its start
-    std::set<std::pair<std::string_view, std::string_view>> names;  // with their namespace
+    std::set<std::pair<std::string_view, std::string_view>> names;  // those not yet settled, with their namespace
     std::size_t partitions = 1;
     Stage stage = Stage::kPreparing;
     Time check_began = {};
     bool has_question = false;
+    const plan::PlannedRemoval* waiting = nullptr;
   };
-
-  bool has_earlier_namesake_before(std::size_t topic, Stage stage) const;
 
   Time::duration interval_;
   std::map<std::size_t, Topic> running_;

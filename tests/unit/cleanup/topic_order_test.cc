@@ -66,21 +66,34 @@ TEST_CASE("a topic waits only for the checks of earlier topics with one of its n
   order.start(1, {&namesake});
   order.start(2, {&other_name});
   order.start(3, {&other_namespace});
-  CHECK(order.may_remove(0));
-  CHECK(order.may_remove(2));
-  CHECK(order.may_remove(3));
+  CHECK(order.count_unsettled_before(0, first) == 0);
+  CHECK(order.count_unsettled_before(2, other_name) == 0);
+  CHECK(order.count_unsettled_before(3, other_namespace) == 0);
   CHECK_FALSE(order.may_begin_check(1));
 
   const TopicOrder::Time began{1h};
   order.begin_check(0, began);
   CHECK(order.may_begin_check(1));
   CHECK(order.next_check() == began + 10ms);
-  CHECK_FALSE(order.may_remove(1));
-
-  SECTION("until that check ends") { order.end_check(0); }
-  SECTION("or that topic ends") { order.finish(0); }
-  CHECK(order.may_remove(1));
+  order.end_check(0);
   CHECK(order.next_check() < began);
+  CHECK(order.count_unsettled_before(1, namesake) == 1);  // The check may still be repeated.
+
+  SECTION("until the name is settled there") { order.settle(0, first); }
+  SECTION("or that topic ends") { order.finish(0); }
+  CHECK(order.count_unsettled_before(1, namesake) == 0);
+}
+
+TEST_CASE("a question does not wait for a topic that waits for its answer") {
+  const PlannedRemoval first = removal_of("acme/shop/invoices", "close");
+  const PlannedRemoval namesake = removal_of("acme/shop/refunds", "close");
+  TopicOrder order(10ms);
+  order.start(0, {&first});
+  order.start(1, {&namesake});
+  order.announce_question(0);
+  CHECK_FALSE(order.may_ask(0));
+  order.set_waiting(1, &namesake);
+  CHECK(order.may_ask(0));
 }
 
 TEST_CASE("a question waits for the other topics, and the first topic asks first") {
