@@ -16,7 +16,8 @@ std::string overlap_text(const results::Overlap& overlap) {
   constexpr std::size_t kMaxNameColumns = 200;
   auto names = overlap.names;
   for (auto& name : names) name = formats::shorten(name, kMaxNameColumns);
-  return fmt::format("Shares ledgers with {}. Removing them together frees {}.",
+  return fmt::format("Shares ledgers{} with {}. Removing them together frees {}.",
+                     overlap.count > 1 ? ", directly or indirectly," : "",
                      formats::abbreviated_list(names, {.total = overlap.count}), format_bytes(overlap.joint_bytes));
 }
 

@@ -88,7 +88,7 @@ def test_groups_that_pin_the_same_ledgers_show_their_joint_size(cleanup, broker,
         cleanup.review("q"),
     ):
         assert re.search(
-            f"Shares ledgers with {'(,| and) '.join(names[1:])}. Removing them together frees 19.0 GB", unwrapped(text)
+            f"indirectly, with {'(,| and) '.join(names[1:])}. Removing them together frees 19.0 GB", unwrapped(text)
         ), text
     assert "overlap" not in plan["remove"][-1]
     assert listed(cleanup.plan(arguments=["--min-bytes", "1GB"])) == names
