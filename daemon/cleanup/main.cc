@@ -311,7 +311,7 @@ class Cleanup {
   bool report_early_stop(const cleanup::ExecuteSummary& summary) const {
     if (!interrupted && !summary.stopped) return false;
     print_error(interrupted ? Error{Errc::kCancelled, "interrupted"} : *summary.stopped);
-    print_last_command("Run the command again to continue:", repeat_command(arguments_.yes));
+    print_last_command(interrupted ? "Run the command again to continue:" : kFixAndRun, repeat_command(arguments_.yes));
     return true;
   }
 

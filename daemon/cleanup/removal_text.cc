@@ -130,11 +130,15 @@ std::string outcome_totals(const cleanup::ExecuteSummary& summary, const plan::P
     if (approvals.is_declined(*member)) ++unapproved;
     if (approvals.is_waiting(*member)) ++not_due;
   }
-  return fmt::format("{} of {} {}{}{}, {} skipped, {} already gone, {} failed", summary.removed, plan.removals().size(),
-                     stage == RemovalStage::kApplied ? "removed" : "to be removed",
+  const std::size_t counted_members =
+      summary.removed + not_due + unapproved + summary.skipped + summary.gone + summary.failed;
+  const std::size_t unreached = plan.removals().size() - std::min(plan.removals().size(), counted_members);
+  return fmt::format("{} of {} {}{}{}, {} skipped, {} already gone, {} failed{}", summary.removed,
+                     plan.removals().size(), stage == RemovalStage::kApplied ? "removed" : "to be removed",
                      not_due > 0 ? fmt::format(", {} not due", not_due) : "",
                      unapproved > 0 ? fmt::format(", {} not approved", unapproved) : "", summary.skipped, summary.gone,
-                     summary.failed);
+                     summary.failed,
+                     summary.stopped && unreached > 0 ? fmt::format(", {} not reached", unreached) : "");
 }
 
 std::vector<std::string> dry_run_notes(const plan::Plan& plan, const plan::Approvals& approvals,
