@@ -52,7 +52,7 @@ Skip skip_for_partition(const CursorVerdict& verdict, const model::TopicView& to
 std::optional<Skip> check_cursor(const model::Snapshot& snapshot, const CursorVerdict& verdict,
                                  const model::TopicView& topic) {
   if (verdict.consumers > 0) return Skip{SkipReason::kInUse, "a consumer is connected"};
-  if (verdict.silence) return Skip{SkipReason::kKept, "silenced: " + verdict.silence->reason};
+  if (verdict.silence) return Skip{SkipReason::kKept, "kept or silenced: " + verdict.silence->reason};
   std::string damage = unreadable_keep_skip_reason(model::find_keeps(snapshot, verdict.topic, verdict.cursor));
   if (!damage.empty()) return Skip{SkipReason::kKept, std::move(damage)};
   const model::CursorView* cursor = model::find_cursor(topic, verdict.cursor);

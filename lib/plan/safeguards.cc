@@ -58,7 +58,7 @@ std::string silence_skip_reason(const detector::Silences& silences, const model:
   detector::KeepProperties properties{detector::Silences::keep_reason(cursor.properties)};
   if (const model::Keep* keep = keeps.longest()) properties.in_namespace = keep->terms;
   const auto silence = silences.find_keep(properties, {topic.name, cursor.name, group}, snapshot.at_ms).active;
-  return silence ? "silenced: " + silence->reason : unreadable_keep_skip_reason(keeps);
+  return silence ? "kept or silenced: " + silence->reason : unreadable_keep_skip_reason(keeps);
 }
 
 std::string unreadable_keep_skip_reason(const model::FoundKeeps& keeps) {

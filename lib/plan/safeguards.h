@@ -23,7 +23,7 @@ std::set<std::string_view> waived_protection_names(const model::ProtectionSet& i
 // Returns why a subscription with these protections must be skipped, or an empty string if all are `included`.
 std::string protection_skip_reason(const model::ProtectionSet& found, const model::ProtectionSet& included);
 
-// Returns "silenced: REASON" if a keep or a configured silence forbids removing the subscription, and otherwise
+// Returns "kept or silenced: REASON" if a keep or a configured silence forbids removing the subscription, and otherwise
 // unreadable_keep_skip_reason(). `snapshot` gives the namespace's policies and the time.
 std::string silence_skip_reason(const detector::Silences& silences, const model::Snapshot& snapshot,
                                 const model::TopicView& topic, const model::CursorView& cursor, std::string_view group);

@@ -75,7 +75,8 @@ class YamlTreeBuilder final : public YAML::EventHandler {
   void add(YamlValue value, YAML::anchor_t anchor) {
     input_.on_value(value.mark);
     if (++values_ > max_values_)
-      throw YAML::Exception(value.mark, "the file has over a million values that describe no subscription");
+      throw YAML::Exception(value.mark,
+                            "the file has over a million values more than its subscriptions need, so it is not a plan");
     const auto is_leaf = [](const YamlValue& item) { return item.items.empty() && item.kind != Kind::kTaken; };
     if (anchor != YAML::NullAnchor && std::ranges::all_of(value.items, is_leaf)) anchored_[anchor] = value;
     open_.back().value.items.push_back(std::move(value));
