@@ -444,7 +444,7 @@ paths:
                   frees_offloaded_bytes: 0
                   frees_after_rollover_bytes: 0
                   total_skipped: 1
-                  skipped: [{topic: "persistent://shop/orders/created", subscription: audit, reason: "silenced: read once a year"}]
+                  skipped: [{topic: "persistent://shop/orders/created", subscription: audit, reason: "kept or silenced: read once a year"}]
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
         "503": {$ref: "#/components/responses/Unavailable"}

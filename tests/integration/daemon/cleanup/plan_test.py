@@ -64,8 +64,8 @@ class Contents(Case):
         self.assertEqual(
             {entry["subscription"]: entry["reason"] for entry in plan["skipped"]},
             {
-                "silenced": "silenced: read once a year",
-                "kept": "silenced: audit",
+                "silenced": "kept or silenced: read once a year",
+                "kept": "kept or silenced: audit",
                 "half": f"it may still be in use on partition {topic_name('parts-partition-1')} (state: ok)",
             },
         )
