@@ -395,7 +395,7 @@ def test_only_explain_offers_to_remove_a_subscription_that_was_just_used():
     with cluster([AgedTopic("orders", Subscription("export", backlog=120, idle_days=0.001))], 93) as (_, target):
         screen, explanation = run("scan", *target).out, run("explain", "acme/shop/orders", "export", *target).out
     assert "tidemark explain" in screen and "tidemark plan" not in screen
-    assert "tidemark plan" in explanation and "in case a consumer is reconnecting" in explanation
+    assert "tidemark plan" in explanation and "in case its consumer is reconnecting" in explanation
 
 
 @pytest.mark.parametrize("has_namesake", [False, True])

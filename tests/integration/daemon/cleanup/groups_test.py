@@ -87,8 +87,9 @@ def test_groups_that_pin_the_same_ledgers_show_their_joint_size(cleanup, broker,
         plan["remove"][0]["overlap"],
         cleanup.review("q"),
     ):
+        start = "Shares ledgers" if len(names) == 2 else "Shares ledgers, directly or indirectly,"
         assert re.search(
-            f"indirectly, with {'(,| and) '.join(names[1:])}. Removing them together frees 19.0 GB", unwrapped(text)
+            f"{start} with {'(,| and) '.join(names[1:])}. Removing them together frees 19.0 GB", unwrapped(text)
         ), text
     assert "overlap" not in plan["remove"][-1]
     assert listed(cleanup.plan(arguments=["--min-bytes", "1GB"])) == names
