@@ -179,7 +179,7 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_disk_category_bytes",
      "Used space, including replicas. Each category, such as no_consumer, is one bar in the chart of tidemark scan. "
      "With shards or without the "
-     "bookies' metrics, it omits the remainder.",
+     "bookies' metrics, the category remainder has no series.",
      export_disk_bytes_by_category},
     {"tidemark_disk_growth_bytes_per_second",
      "Mean disk growth expected in the next ten days by cause, including replicas.", export_growth_by_cause},

@@ -221,8 +221,9 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      "on a partitioned topic counts once, and only if no partition is in use.",
      export_group_subscription_counts},
     {"tidemark_group_cumulative_pinned_bytes",
-     "Lower bound on the bytes that abandoned and suspect subscriptions pin, as a running total: this group plus all "
-     "groups of the same tenant and owner that pin less. Each topic counts once.",
+     "Lower bound on the bytes that abandoned and suspect subscriptions pin in this group and in all "
+     "smaller groups of the same tenant and owner. Groups that pin 1, 2 and 5 GB on different topics report 1, 3 and 8 "
+     "GB. Each topic counts once.",
      export_group_cumulative_pinned_bytes},
     {"tidemark_subscription_unread_partitions",
      "Partitions on which a subscription is abandoned or suspect, although it is in use on others. The label "

@@ -62,8 +62,9 @@ constexpr auto kRemovalFamilies = std::to_array<FamilyDefinition>({
      .help = "Lower bound on the age of the oldest unacknowledged message of the announced subscriptions.",
      .collect = export_ticket_seconds<&NoticeTicket::backlog_age_ms>},
     {.name = "tidemark_notice_info",
-     .help = "Up to ten topics and names of the announced subscriptions, and a command that keeps all of those "
-             "subscriptions. The value is always 1.",
+     .help =
+         "The labels list up to ten topics, up to ten subscription names, and a command that keeps all the announced "
+         "subscriptions. The value is always 1.",
      .collect = export_ticket_texts},
     {.name = "tidemark_removed_subscriptions_total",
      .help = "Abandoned subscriptions that were removed, by a cleanup or in any other way.",

@@ -82,7 +82,7 @@ constexpr std::array<CauseDescriptor, static_cast<std::size_t>(Cause::kOtherFile
     {Cause::kMarkedOffloaded, Category::kFailedOffload, Loss::kNothing, "offload", "unreferenced", FindingCause::kNone,
      "Ledgers that are marked as offloaded, but may still be on the bookies."},
     {Cause::kUnreferenced, Category::kNoTopic, Loss::kNothing, "unreferenced", "unreferenced", FindingCause::kNone,
-     "Ledgers that are either newly deleted or orphans."},
+     "Ledgers that no topic refers to, if Tidemark cannot tell whether they are newly deleted or orphans."},
     {Cause::kOrphans, Category::kNoTopic, Loss::kUnknown, "orphan_ledgers", "unreferenced", FindingCause::kNone,
      "Ledgers that the bookies list, and that no topic refers to."},
     {Cause::kMaybeDeleted, Category::kOther, Loss::kNothing, "deleted", "remainder", FindingCause::kNone,
