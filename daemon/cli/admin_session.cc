@@ -159,21 +159,26 @@ cleanup::Get AdminSession::async_get() {
   return [this](std::string path) { return get_in_turn(std::move(path)); };
 }
 
-boost::asio::awaitable<cleanup::Reply> AdminSession::get_in_turn(std::string path) {
+cleanup::Reply AdminSession::get_optional(const std::string& path) {
+  const Extras extras{.is_optional = true};
+  return wait_for(get_in_turn(path, &extras));
+}
+
+boost::asio::awaitable<cleanup::Reply> AdminSession::get_in_turn(std::string path, const Extras* extras) {
   // The positions, the consumers and the namespace's policies are the last inputs of a check, so they go first.
   const pulsar::Route route = parse_cleanup_path(path);
   const bool is_urgent = route.topic.empty() || route.endpoint == pulsar::Endpoint::kStats ||
                          route.endpoint == pulsar::Endpoint::kInternalStats;
   const RequestSlots::Slot slot = co_await slots_.take(is_urgent);
-  cleanup::Reply reply = co_await fetch_from_any_broker(http::Method::kGet, std::move(path));
+  cleanup::Reply reply = co_await fetch_from_any_broker(http::Method::kGet, std::move(path), extras);
   co_return reply;
 }
 
 // A DELETE takes no slot, because it must closely follow its guards. Each running topic sends one at a time.
 cleanup::Reply AdminSession::send_delete(cleanup::Permit /*permit*/, const std::string& path,
                                          std::function<bool()> may_send) {
-  const Change change{.may_send = std::move(may_send)};
-  auto reply = wait_for(fetch_from_any_broker(http::Method::kDelete, path, &change));
+  const Extras extras{.may_send = std::move(may_send)};
+  auto reply = wait_for(fetch_from_any_broker(http::Method::kDelete, path, &extras));
   if (reply.may_retry_delete) count_delay(parse_cleanup_path(path).topic);
   return reply;
 }
@@ -183,22 +188,22 @@ cleanup::Reply AdminSession::delete_property(const std::string& path) {
 }
 
 cleanup::Reply AdminSession::send_put(const std::string& path, const std::string& json) {
-  const Change change{.json = json};
-  return wait_for(fetch_from_any_broker(http::Method::kPut, path, &change));
+  const Extras extras{.json = json};
+  return wait_for(fetch_from_any_broker(http::Method::kPut, path, &extras));
 }
 
 boost::asio::awaitable<cleanup::Reply> AdminSession::fetch_from_any_broker(http::Method method, std::string path,
-                                                                           const Change* change) {
+                                                                           const Extras* extras) {
   const collect::QueueId queue{configured_url_.authority()};
   auto status = collect::JobStatus::kDone;
   const auto started = now();
-  auto reply = co_await fetch(method, path, queue, &status, change);
+  auto reply = co_await fetch(method, path, queue, &status, extras);
   // The client refuses redirects to hosts outside the broker list. The target may be a new broker, so refresh the list.
   // A GET is then retried here; for a DELETE, the caller decides.
   const bool redirect_rejected = reply.status == 0 && reply.error.code() == Errc::kHttpStatus;
   if (!redirect_rejected) co_return reply;
   co_await refresh_broker_list(started);
-  if (method == http::Method::kGet) co_return co_await fetch(method, path, queue, &status);
+  if (method == http::Method::kGet) co_return co_await fetch(method, path, queue, &status, extras);
   reply.may_retry_delete = redirected_delete_paths_.insert(path).second;
   co_return reply;
 }
@@ -236,7 +241,7 @@ boost::asio::awaitable<collect::JobStatus> AdminSession::run_lookup(const cleanu
 
 boost::asio::awaitable<cleanup::Reply> AdminSession::fetch(http::Method method, std::string path,
                                                            collect::QueueId queue, collect::JobStatus* status,
-                                                           const Change* change) {
+                                                           const Extras* extras) {
   constexpr Duration kMaxNormalWait{250};
   constexpr Duration kThrottledTime = std::chrono::seconds{5};
   cleanup::Reply reply;
@@ -244,9 +249,10 @@ boost::asio::awaitable<cleanup::Reply> AdminSession::fetch(http::Method method, 
   const inventory::Request request{parse_cleanup_path(path), model::Target::kBroker, configured_url_.authority(), path};
   collect::Call call{request, queue, http::append_to(reply.body)};
   call.method = method;
-  if (change != nullptr) {
-    call.json = change->json;
-    call.may_send = change->may_send;
+  if (extras != nullptr) {
+    call.json = extras->json;
+    call.may_send = extras->may_send;
+    call.request.is_optional = extras->is_optional;
   }
   int attempts = 0;
   call.on_attempt = [&] {

@@ -36,6 +36,7 @@ class AdminSession final : public cleanup::BookieApi {
   std::int64_t suspension_count() override { return suspensions_.count(time_asleep()); }
   // Returns a function that sends asynchronous GET requests to the cluster.
   cleanup::Get async_get() override;
+  cleanup::Reply get_optional(const std::string& path) override;
   cleanup::Scheduler& scheduler() override { return scheduler_; }
   // Returns the lines of the broker's /metrics that start with `name`.
   Result<std::string> broker_metric(const std::string& broker, std::string_view name) override;
@@ -60,10 +61,11 @@ class AdminSession final : public cleanup::BookieApi {
   const std::string& identity() const { return identity_; }  // See Connection::identity().
 
  private:
-  // What a PUT or a DELETE needs beside its path.
-  struct Change {
+  // What some requests need beside their path.
+  struct Extras {
     std::string json = {};
     std::function<bool()> may_send = {};
+    bool is_optional = false;
   };
 
   void count_delay(std::string_view topic);
@@ -75,10 +77,10 @@ class AdminSession final : public cleanup::BookieApi {
   // Sends one request. All requests of a job, such as one topic's lookups, share `*status`. If the client postpones a
   // request, `*status` becomes kPostponed and the job's remaining requests are not sent.
   boost::asio::awaitable<cleanup::Reply> fetch(http::Method method, std::string path, collect::QueueId queue,
-                                               collect::JobStatus* status, const Change* change = nullptr);
+                                               collect::JobStatus* status, const Extras* extras = nullptr);
   boost::asio::awaitable<cleanup::Reply> fetch_from_any_broker(http::Method method, std::string path,
-                                                               const Change* change = nullptr);
-  boost::asio::awaitable<cleanup::Reply> get_in_turn(std::string path);
+                                                               const Extras* extras = nullptr);
+  boost::asio::awaitable<cleanup::Reply> get_in_turn(std::string path, const Extras* extras = nullptr);
   boost::asio::awaitable<collect::JobStatus> run_lookup(const cleanup::Lookup* lookup, collect::QueueId queue,
                                                         std::map<std::string, Error>* errors);
   boost::asio::awaitable<cleanup::Reply> send_to_bookie(std::string name, std::string path, http::GetOptions options);

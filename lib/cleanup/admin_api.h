@@ -97,6 +97,8 @@ class AdminApi {
   Reply wait_for(boost::asio::awaitable<Reply> work);
 
   Reply get(const std::string& path) { return wait_for(async_get()(path)); }
+  // Like get(), for a caller that can do without the response. A failure causes no retry, and delays no other request.
+  virtual Reply get_optional(const std::string& path) { return get(path); }
 
   // Returns the lines that start with `name` on the /metrics page of the broker with the ID `broker`, or an empty
   // string if this client has no access to that page. Behind a load balancer, the result may also have lines from

@@ -200,6 +200,10 @@ ClusterReader::TopicMetadata ClusterReader::read_topic_metadata(const std::strin
   return to_topic_metadata(topic, api_.get(pulsar::internal_info_path(topic)));
 }
 
+ClusterReader::TopicMetadata ClusterReader::try_topic_metadata(const std::string& topic) {
+  return to_topic_metadata(topic, api_.get_optional(pulsar::internal_info_path(topic)));
+}
+
 // Loads the namespace's __change_events topic, by listing its subscriptions. Otherwise, on Pulsar 4, an internal-info
 // request would load every topic of a bundle (see inventory::NamespaceLoads). The response is ignored, because
 // __change_events may not exist.

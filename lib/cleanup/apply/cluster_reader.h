@@ -52,6 +52,8 @@ class ClusterReader {
   // Returns the topic's internal-info, or nullopt if Pulsar confirms that the topic does not exist.
   using TopicMetadata = Result<std::optional<pulsar::InternalInfo>>;
   TopicMetadata read_topic_metadata(const std::string& topic);
+  // The same with AdminApi::get_optional(), for a topic that read_topic_metadata() has read before.
+  TopicMetadata try_topic_metadata(const std::string& topic);
   // Call it before loading a topic whose metadata is read again later. A load can open a cursor's ledger, which
   // rewrites its metadata. read_topic_metadata() then returns such a cursor as it is in `stored`.
   void remember_closed_cursors(const std::string& topic, const pulsar::InternalInfo& stored);

@@ -376,7 +376,7 @@ class TopicCleanup {
     const auto is_removed = [&](const pulsar::InfoCursor& cursor) { return removed.contains(cursor.name); };
     std::map<std::string, std::optional<pulsar::InternalInfo>> confirmed;
     run_.scheduler.for_each(names.size(), kPartitionsAtOnce, [&](std::size_t i) {
-      ClusterReader::TopicMetadata stored = run_.cluster.read_topic_metadata(names[i]);
+      ClusterReader::TopicMetadata stored = run_.cluster.try_topic_metadata(names[i]);
       if (stored && (!*stored || std::ranges::none_of((*stored)->cursors, is_removed)))
         confirmed.emplace(names[i], std::move(*stored));
     });

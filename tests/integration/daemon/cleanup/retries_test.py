@@ -240,3 +240,18 @@ def test_cleanup_stops_if_no_removal_can_succeed(cleanup, broker, later_requests
     )
     result = cleanup.run("--apply", "--yes", "--set", "poll.request_timeout=3s")
     assert (result.code, len(broker.requests_to(removals))) == (1, 1) and message in result.err, result
+
+
+def test_failed_metadata_after_a_removal_is_not_waited_for_because_the_owner_can_confirm(cleanup, broker):
+    cleanup.plan()
+    after_removal = []
+
+    def fail_the_first_read(path):
+        if not broker.removed:
+            return None
+        after_removal.append(path.partition("?")[0].rpartition("/")[2])
+        return Override(status=502) if after_removal == ["internal-info"] else None
+
+    broker.choose_fault = fail_the_first_read
+    cleanup.apply(removed=1)
+    assert after_removal[:2] == ["internal-info", "internalStats"]
