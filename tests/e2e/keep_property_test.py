@@ -71,7 +71,10 @@ def test_keeps_protect_until_they_are_ended(standalone, admin, clients, paste, t
     if not is_loaded:
         assert topic not in admin.broker_stats()
     skipped = wait_for_plan("after.yaml", ["old"]).skipped
-    assert skipped == {("entries", BY_OWNER): "kept or silenced: read once a year", ("entries", BY_CLEANUP): "kept or silenced: a=b, c"}
+    assert skipped == {
+        ("entries", BY_OWNER): "kept or silenced: read once a year",
+        ("entries", BY_CLEANUP): "kept or silenced: a=b, c",
+    }
     cleanup("before.yaml", "--approve", "*")
     assert set(admin.subscriptions(topic)) == {BY_OWNER, BY_CLEANUP}
 
