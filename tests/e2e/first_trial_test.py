@@ -57,7 +57,7 @@ def test_explain_counts_the_open_ledger_and_prints_a_plain_name(url, tmp_path):
     explanation = text_of(run("explain", TOPIC, "forgotten", url))
     assert "A plan skips it now" in explanation and "frees" not in explanation, explanation
     command = re.search(r"tidemark (plan .*) --out plan.yaml", explanation)[1]
-    assert "--subscription forgotten" in command
+    assert "--group forgotten" in command
     assert run(*shlex.split(command), "--format", "json").json()["remove"] == []  # it was used within the last hour
 
 
