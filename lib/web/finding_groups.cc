@@ -28,9 +28,12 @@ FindingGroup make_single_finding_group(const results::Evaluation& evaluation, co
 auto make_finding_group_key(const FindingGroup& group) {
   const auto& finding = *group.largest;
   std::pair<std::string_view, std::string_view> object{finding.subject, {}};
-  if (finding.topic) object.first = model::without_partition(*finding.topic);
-  if (finding.cursor) object.second = *finding.cursor;
-  if (!group.pattern.empty()) object = {finding.ns.value(), group.pattern};
+  if (!group.pattern.empty()) {
+    object = {finding.ns.value(), group.pattern};
+  } else {
+    if (finding.topic) object.first = model::without_partition(*finding.topic);
+    if (finding.cursor) object.second = *finding.cursor;
+  }
   return std::tuple(object, finding.kind(), finding.severity, finding.cause);
 }
 
