@@ -79,7 +79,7 @@ template <class Peer, class In>
 std::vector<Key> auth_tls_and_proxy_keys(const std::string& path, In in) {
   const auto name = [&](const char* key) { return path + key; };
   return {
-      row(name(".auth.token_file"), in(&Peer::auth, &Auth::token_file), kFilePathType, "File containing the bearer token that Tidemark sends with its requests, reloaded when it changes."),
+      row(name(".auth.token_file"), in(&Peer::auth, &Auth::token_file), kFilePathType, "File containing the bearer token for requests to Pulsar (under `clusters`), to Prometheus (under `restore`), or from a command to the daemon (under `daemon`). The file is reloaded when it changes."),
       row(name(".auth.basic.user"), in(&Peer::auth, &Auth::basic, &Basic::user), kOptionalText, "User name for HTTP basic authentication, as an alternative to a token."),
       row(name(".auth.basic.password_file"), in(&Peer::auth, &Auth::basic, &Basic::password_file), kFilePathType, "File containing the basic authentication password, reloaded when it changes."),
       row(name(".tls.ca_file"), in(&Peer::tls, &Tls::ca_file), kFilePathType, "PEM file of CA certificates to trust instead of the system trust store."),

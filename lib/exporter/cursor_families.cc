@@ -231,7 +231,8 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      "the most.",
      export_unread_partitions},
     {"tidemark_largest_backlog_bytes",
-     "Size on the bookies of the largest backlog. The label group names the group or cursor that pins it. Only groups "
+     "Bytes on the bookies of the cluster's largest backlog, as one series. The label group names the group or cursor "
+     "that pins it. Only groups "
      "and cursors that have their own series are compared, so a healthy cursor may have a larger backlog.",
      export_largest_backlog},
 });

@@ -131,7 +131,8 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
      export_pinned_bytes_in_tier<&results::StorageSplit::offloaded>},
     {"tidemark_namespace_reclaimable_bytes",
      "Bytes freed in the namespace by a cleanup of its inactive subscriptions, counting one copy. After a broker "
-     "restart, a plan can omit some of these subscriptions for up to an hour, while consumers may reconnect.",
+     "restart, a plan can omit some of these subscriptions for up to an hour, to give their consumers time to "
+     "reconnect.",
      export_pinned_totals_field<&results::PinnedTotals::reclaimable_bytes>},
     {"tidemark_namespace_reclaimable_bookie_bytes",
      "Part of tidemark_namespace_reclaimable_bytes that is on the bookies.",

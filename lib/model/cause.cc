@@ -25,7 +25,7 @@ constexpr std::array<CauseDescriptor, static_cast<std::size_t>(Cause::kOtherFile
     {Cause::kScheduledJob, Category::kBacklog, Loss::kIdleBacklog, "lagging", "idle", FindingCause::kIdle,
      "The backlog of a periodic job whose next run is not overdue."},
     {Cause::kKept, Category::kKept, Loss::kKeptData, "protected", "pinned", FindingCause::kPinned,
-     "The backlog of a silenced or protected subscription."},
+     "The backlog of a silenced or protected subscription that is not idle, and has no slow or stuck consumer."},
     {Cause::kKeptIdle, Category::kKept, Loss::kKeptData, "protected", "idle", FindingCause::kIdle,
      "The backlog of an idle subscription that is silenced or protected, or that an entry in `detect.overrides` allows "
      "to stay inactive for longer."},
@@ -51,7 +51,7 @@ constexpr std::array<CauseDescriptor, static_cast<std::size_t>(Cause::kOtherFile
      FindingCause::kLagging,
      "The messages since a topic's last compaction, which stay until they reach its compaction threshold."},
     {Cause::kDeduplication, Category::kStuck, Loss::kNothing, "deduplication", "pinned", FindingCause::kPinned,
-     "The messages since an overdue deduplication snapshot."},
+     "The messages since a topic's last deduplication snapshot, if the next snapshot is overdue."},
     {Cause::kRetainedBacklog, Category::kRetention, Loss::kKeptData, "retention", "retention", FindingCause::kRetention,
      "The part of a backlog that retention would keep after a removal."},
     {Cause::kRetention, Category::kRetention, Loss::kKeptData, "retention", "retention", FindingCause::kRetention,

@@ -186,7 +186,8 @@ extern constexpr Rule kRule{
         "check the traffic, and reports unexplained growth with the cause `unattributed`.",
     .needs = "One poll. Growth that no topic explains needs about a week.",
     .remedy =
-        "Remove or repair what the finding names. If no topic explains the growth, check compaction and other files.",
+        "Remove or repair what the finding names. If no topic explains the growth, check that the bookies compact, and "
+        "look for large indexes, journals or other files on their disks.",
     .update = update,
     .check_cluster = check,
 };
