@@ -163,10 +163,11 @@ std::vector<std::string> dry_run_notes(const plan::Plan& plan, const plan::Appro
         "To approve a group, set `approved: true` in the plan, pass --approve GLOB, or use --apply on a terminal.");
   }
   if (summary.partly_checked > 0) {
-    lines.push_back(fmt::format(
-        "For {} on an unloaded topic, only the metadata was checked. --apply also checks for consumers, dead letters "
-        "and delayed messages.",
-        counted(summary.partly_checked, "subscription")));
+    lines.push_back(
+        fmt::format("The checks of {} are incomplete, because a topic is unloaded or was not read. --apply also checks "
+                    "for consumers, dead letters "
+                    "and delayed messages.",
+                    counted(summary.partly_checked, "subscription")));
   }
   if (uninspected > 0) {
     lines.push_back(fmt::format("--yes would skip {} whose messages could not be inspected.",

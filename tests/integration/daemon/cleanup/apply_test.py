@@ -63,7 +63,7 @@ def test_dry_run_requests_no_statistics_of_unloaded_topics(cleanup, broker):
     info = broker.topics[1].internal_info()
     info["cursors"]["old"].update(cursorsLedgerId=-1, modificationDate=iso(time.time()))
     broker.override(topic_path("later", "internal-info"), body=json.dumps(info))
-    assert "For 2 subscriptions on an unloaded topic, only the metadata was checked" in cleanup.run().out
+    assert "The checks of 2 subscriptions are incomplete, because a topic is unloaded" in cleanup.run().out
     assert broker.requests_to(STATISTICS) == []
     broker.topics[0].subscriptions[0].properties["tidemark.keep"] = "seen only when loaded"
     assert "seen only when loaded" in cleanup.apply(removed=1, skipped=1)
