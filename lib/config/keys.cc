@@ -74,12 +74,12 @@ Key http_header_key(const char* name, std::vector<std::string> HttpHeader::* lis
 
 // clang-format off
 // Returns the definitions of the auth.*, tls.* and proxy_url keys for the section `path`. The function `in` locates
-// that section's fields in Settings.
+// that section's fields in Settings. `requests` describes the requests to which the keys apply.
 template <class Peer, class In>
-std::vector<Key> auth_tls_and_proxy_keys(const std::string& path, In in) {
+std::vector<Key> auth_tls_and_proxy_keys(const std::string& path, In in, const std::string& requests) {
   const auto name = [&](const char* key) { return path + key; };
   return {
-      row(name(".auth.token_file"), in(&Peer::auth, &Auth::token_file), kFilePathType, "File containing the bearer token for requests to Pulsar (under `clusters`), to Prometheus (under `restore`), or from a command to the daemon (under `daemon`). The file is reloaded when it changes."),
+      row(name(".auth.token_file"), in(&Peer::auth, &Auth::token_file), kFilePathType, "File containing the bearer token for " + requests + ". The file is reloaded when it changes."),
       row(name(".auth.basic.user"), in(&Peer::auth, &Auth::basic, &Basic::user), kOptionalText, "User name for HTTP basic authentication, as an alternative to a token."),
       row(name(".auth.basic.password_file"), in(&Peer::auth, &Auth::basic, &Basic::password_file), kFilePathType, "File containing the basic authentication password, reloaded when it changes."),
       row(name(".tls.ca_file"), in(&Peer::tls, &Tls::ca_file), kFilePathType, "PEM file of CA certificates to trust instead of the system trust store."),
@@ -87,7 +87,7 @@ std::vector<Key> auth_tls_and_proxy_keys(const std::string& path, In in) {
       row(name(".tls.verify_hostname"), in(&Peer::tls, &Tls::verify_hostname), Flag{}, "Whether the certificate must name the host. Set `false` only for a port forward to a server with a private CA."),
       row(name(".tls.cert_file"), in(&Peer::tls, &Tls::cert_file), kFilePathType, "PEM client certificate for mutual TLS."),
       row(name(".tls.key_file"), in(&Peer::tls, &Tls::key_file), kFilePathType, "PEM private key of the client certificate."),
-      mark_url_credentials_secret(row(name(".proxy_url"), in(&Peer::proxy_url), Text{check_proxy_url}, "HTTP or SOCKS5 [proxy](../connecting.md#proxies) for requests to Pulsar (under `clusters`), to Prometheus (under `restore`), or from a command to the daemon (under `daemon`). For `ssh -D 1080`, use `socks5://localhost:1080`.")),
+      mark_url_credentials_secret(row(name(".proxy_url"), in(&Peer::proxy_url), Text{check_proxy_url}, "HTTP or SOCKS5 [proxy](../connecting.md#proxies) for " + requests + ". For `ssh -D 1080`, use `socks5://localhost:1080`.")),
   };
 }
 
@@ -220,10 +220,11 @@ std::vector<Key> other_section_keys() {
 const std::vector<Key>& keys() {
   static const std::vector<Key> all = [] {
     std::vector<Key> rows;
-    for (auto part : {cluster_section_keys(), auth_tls_and_proxy_keys<Cluster>("clusters[]", kInCluster),
-                      oauth2_section_keys(), poll_section_keys(), other_section_keys(), restore_section_keys(),
-                      auth_tls_and_proxy_keys<Restore>("restore", kInRestore),
-                      auth_tls_and_proxy_keys<DaemonAccess>("daemon", kInDaemon)}) {
+    for (auto part :
+         {cluster_section_keys(), auth_tls_and_proxy_keys<Cluster>("clusters[]", kInCluster, "requests to Pulsar"),
+          oauth2_section_keys(), poll_section_keys(), other_section_keys(), restore_section_keys(),
+          auth_tls_and_proxy_keys<Restore>("restore", kInRestore, "requests to Prometheus"),
+          auth_tls_and_proxy_keys<DaemonAccess>("daemon", kInDaemon, "a command's requests to the daemon")}) {
       for (auto& key : part) rows.push_back(std::move(key));
     }
     return rows;

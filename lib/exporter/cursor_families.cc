@@ -112,8 +112,8 @@ LabelSet owned_group_labels(const MetricSource& source, const OwnedGroupKey& key
   return source.namespace_labels(ns).with("group", group).with("subscription_owner", key.owner);
 }
 
-// Exports the number of subscriptions without a consumer per name pattern, such as "web-*". Silenced and protected ones
-// are left out. Patterns beyond metrics.max_cursor_series get no `group` label, but still count in the totals.
+// Exports the number of subscriptions without a consumer per name pattern, such as "web-*". Muted ones are left out.
+// Patterns beyond metrics.max_cursor_series get no `group` label, but still count in the totals.
 void export_group_subscription_counts(Samples& out, const MetricSource& source) {
   for (const auto& [key, group] : source.owned_groups) {
     const LabelSet labels = owned_group_labels(source, key);
@@ -212,12 +212,13 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      "the members in the worst state count.",
      export_group_backlog_age},
     {"tidemark_group_reclaimable_bytes",
-     "Bytes freed by a cleanup of the group's inactive subscriptions, while other groups remain.",
+     "Like tidemark_namespace_reclaimable_bytes, but if only the subscriptions of this group are removed.",
      export_group_field<&GroupValues::reclaimable_bytes>},
     {"tidemark_group_reclaimable_offloaded_bytes",
      "Part of tidemark_group_reclaimable_bytes that is in tiered storage. Absent if 0.", export_group_offloaded_bytes},
     {"tidemark_group_subscriptions",
-     "Abandoned, unused, suspect and idle subscriptions, unless a silence or a protection mutes them. A subscription "
+     "Abandoned, unused, suspect and idle subscriptions. Omits those that raise no alert because of a keep, a silence "
+     "or a protection such as dead_letter. A subscription "
      "on a partitioned topic counts once, and only if no partition is in use.",
      export_group_subscription_counts},
     {"tidemark_group_cumulative_pinned_bytes",
@@ -231,7 +232,8 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      "the most.",
      export_unread_partitions},
     {"tidemark_largest_backlog_bytes",
-     "Bytes on the bookies of the cluster's largest backlog, as one series. The label group names the group or cursor "
+     "Size of the cluster's largest backlog, without offloaded data. There is one series per cluster. The label group "
+     "names the group or cursor "
      "that pins it. Only groups "
      "and cursors that have their own series are compared, so a healthy cursor may have a larger backlog.",
      export_largest_backlog},

@@ -67,7 +67,7 @@ inline constexpr std::array<StateDescriptor, 12> kStates{{
      "Later messages are acknowledged, but an unacknowledged one has held the cursor for detect.stuck_after. A "
      "consumer that commits rarely is allowed 1.5 times its usual pause."},
     {State::kStalled, "stalled", Severity::kWarning, true,
-     "Dispatch, replication, compaction or deduplication has a backlog but is not advancing the cursor."},
+     "The cursor has a backlog, but dispatch, replication, compaction or deduplication is not advancing it."},
     {State::kLagging, "lagging", Severity::kWarning, true,
      "Consumers or a replicator have not kept up with producers over detect.lag_window."},
     {State::kOk, "ok", Severity::kInfo, false, "No problem was detected."},
