@@ -73,7 +73,8 @@ def test_busy_consumers_cause_no_warning_after_a_restart(cluster):
             report = Report(result.json())
             assert [finding for finding in report.findings if finding["severity"] != "info"] == []
             assert [report.cursors[topic, name]["state"] for name in names] == ["ok"] * 3
-        assert report.cursors[topic, "shared"]["evidence_facts"] == {"unjudged": True}
+        facts = report.cursors[topic, "shared"]["evidence_facts"]
+        assert facts["unjudged"] is True and facts["position_unchanged_since_ms"] > 1000 * published
 
 
 # Tidemark uses direct mode if the forwarded address is the one that the broker advertises, and otherwise proxy mode.
