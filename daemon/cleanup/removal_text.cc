@@ -165,8 +165,7 @@ std::vector<std::string> dry_run_notes(const plan::Plan& plan, const plan::Appro
   if (summary.partly_checked > 0) {
     lines.push_back(
         fmt::format("The checks of {} are incomplete, because a topic is unloaded or was not read. --apply also checks "
-                    "for consumers, dead letters "
-                    "and delayed messages.",
+                    "for consumers, dead letters and delayed messages.",
                     counted(summary.partly_checked, "subscription")));
   }
   if (uninspected > 0) {

@@ -218,8 +218,8 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      "Part of tidemark_group_reclaimable_bytes that is in tiered storage. Absent if 0.", export_group_offloaded_bytes},
     {"tidemark_group_subscriptions",
      "Abandoned, unused, suspect and idle subscriptions. Omits those that raise no alert because of a keep, a silence "
-     "or a protection such as dead_letter. A subscription "
-     "on a partitioned topic counts once, and only if no partition is in use.",
+     "or a protection such as dead_letter. A subscription on a partitioned topic counts once, and only if no partition "
+     "is in use.",
      export_group_subscription_counts},
     {"tidemark_group_cumulative_pinned_bytes",
      "Lower bound on the bytes that abandoned and suspect subscriptions pin in this group and in all "
@@ -233,9 +233,8 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      export_unread_partitions},
     {"tidemark_largest_backlog_bytes",
      "Size of the cluster's largest backlog, without offloaded data. There is one series per cluster. The label group "
-     "names the group or cursor "
-     "that pins it. Only groups "
-     "and cursors that have their own series are compared, so a healthy cursor may have a larger backlog.",
+     "names the group or cursor that pins it. Only groups and cursors that have their own series are compared, so a "
+     "healthy cursor may have a larger backlog.",
      export_largest_backlog},
 });
 

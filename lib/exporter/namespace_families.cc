@@ -115,9 +115,8 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_subscription_cursors", "Subscriptions by state, counted once per partition.", export_cursor_counts},
     {"tidemark_topics",
      "Topics and partitions in each state. A topic can be in several states. The states are listed (in the namespace's "
-     "topic list), loaded, empty, pending (not read yet), inconclusive (unloaded, and the "
-     "metadata does not show the backlog), unknown (could not be "
-     "read), and untracked (beyond memory.max_bytes).",
+     "topic list), loaded, empty, pending (not read yet), inconclusive (unloaded, and the metadata does not show the "
+     "backlog), unknown (could not be read), and untracked (beyond memory.max_bytes).",
      export_topic_counts},
     {"tidemark_namespace_consumers", "Consumers connected to durable subscriptions, counted once per partition.",
      export_topic_totals_field<&results::TopicTotals::consumers>},
@@ -132,9 +131,8 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
      export_pinned_bytes_in_tier<&results::StorageSplit::offloaded>},
     {"tidemark_namespace_reclaimable_bytes",
      "Bytes that removing the namespace's abandoned, unused and suspect subscriptions would free, counting one copy. "
-     "Kept, silenced and protected subscriptions are assumed to stay. After a broker "
-     "restart, a plan can omit some of these subscriptions for up to an hour, to give their consumers time to "
-     "reconnect.",
+     "Kept, silenced and protected subscriptions are assumed to stay. After a broker restart, a plan can omit some of "
+     "these subscriptions for up to an hour, to give their consumers time to reconnect.",
      export_pinned_totals_field<&results::PinnedTotals::reclaimable_bytes>},
     {"tidemark_namespace_reclaimable_bookie_bytes",
      "Part of tidemark_namespace_reclaimable_bytes that is on the bookies.",

@@ -126,10 +126,8 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kInfo,
     .description =
         "The metadata store, such as ZooKeeper, may have stale nodes. One sign is that a namespace's topic list "
-        "disagrees with "
-        "its partition metadata or loaded topics. The other sign is a namespace with at least 100 topics, most of "
-        "which are unloaded, "
-        "empty and unmodified for detect.abandoned_after.",
+        "disagrees with its partition metadata or loaded topics. The other sign is a namespace with at least 100 "
+        "topics, most of which are unloaded, empty and unmodified for detect.abandoned_after.",
     .needs =
         "One poll for empty topics. The daemon compares the lists every hour, and reports a mismatch that is still "
         "there a minute later. A scan compares them once, and marks a mismatch as unconfirmed.",
