@@ -146,7 +146,7 @@ class Cleanup {
       if (!has_consent) return has_consent.error();
       if (!*has_consent) return kUsage;
       if (notices_.waits_for_notices())
-        approvals_ = approvals_.with_waiting(notices_.read(cluster_.settings().defaults, std::move(*watched)));
+        approvals_ = approvals_.with_waiting(notices_.read(defaults_for_notices(), std::move(*watched)));
     } else {
       // Full disks can take the brokers down, so they are not asked. A bookie's start time identifies it.
       rules_.find_sources();
@@ -262,7 +262,7 @@ class Cleanup {
     cleanup::ExecuteSummary summary;
     if (has_plan()) summary = execute_removals();
     if (!interrupted && !summary.stopped) {
-      const Result<void> logged = notices_.finish(cluster_.settings().defaults, approvals_, outcomes_, audit_.value());
+      const Result<void> logged = notices_.finish(defaults_for_notices(), approvals_, outcomes_, audit_.value());
       if (!logged) summary.stopped = logged.error();
     }
     if (summary.removed > 0) wait_for_ledger_deletion(summary.storage, wait);
@@ -305,6 +305,14 @@ class Cleanup {
     } else if (!bookies.compaction_hint.empty()) {
       print_last_command(bookies.compaction_hint, compact_command());
     }
+  }
+
+  // The daemon alerts the owners, so a notice counts only if the daemon can find it with what it knows of the cluster.
+  model::BrokerDefaults defaults_for_notices() const {
+    model::BrokerDefaults defaults = cluster_.settings().defaults;
+    if (notices_.waits_for_notices() && rules_.sources().lacks_cluster_name(SystemClock{}.now()))
+      defaults.cluster.clear();
+    return defaults;
   }
 
   // If the removals have stopped early, prints why and how to continue, and returns true.

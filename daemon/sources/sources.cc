@@ -22,6 +22,11 @@ bool Sources::covers(std::string_view ns, TimeMs now) const {
   return std::ranges::any_of(found, [&](const Source& one) { return one.covers(ns, now); });
 }
 
+bool Sources::lacks_cluster_name(TimeMs now) const {
+  return std::ranges::any_of(
+      found, [&](const Source& one) { return one.is_current(now) && one.profile.cluster.name.empty(); });
+}
+
 bool Sources::has_seen_full(const std::string& bookie, OptionalTime started_ms) const {
   return std::ranges::any_of(
       found, [&](const Source& one) { return detector::has_been_full(one.profile.full_disks, bookie, started_ms); });

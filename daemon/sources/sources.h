@@ -32,6 +32,8 @@ struct Sources {
   bool has_daemon() const;
   bool has_history() const;
   bool covers(std::string_view ns, TimeMs now) const;
+  // True if a current daemon has not learned the name of its cluster, which only a super-user can read.
+  bool lacks_cluster_name(TimeMs now) const;
   // True if a daemon has seen the running process of the bookie with a full disk.
   bool has_seen_full(const std::string& bookie, OptionalTime started_ms) const;
   // Returns the first problem of the kind, if there is one.

@@ -42,8 +42,8 @@ void add_notice_policies(const std::string& ns, const Reply& reply, NoticePolici
   if (!found) return;
   if (model::notice_key_prefix(read.snapshot, found->view).empty()) {
     read.errors.emplace(ns, Error{Errc::kConfig,
-                                  "the namespace has several clusters, and these credentials cannot read which one "
-                                  "this is. Use a super-user's credentials"});
+                                  "the namespace has several clusters, and only a super-user can read which one this "
+                                  "is. Give both the cleanup and the daemon a super-user's credentials"});
     return;
   }
   read.snapshot.namespaces[ns] = std::move(found->view);

@@ -144,3 +144,16 @@ def test_json_has_one_result_for_each_subscription(broker, nightly):
     refused = json.loads(nightly("--notice", "soon", "--format", "json", code=2).out)
     assert (refused["exit_status"], refused["subscriptions"]) == (2, [])
     assert refused["error"].startswith("--notice")
+
+
+@pytest.mark.parametrize("clusters", [["fake"], ["fake", "peer"]], ids=["local", "replicated"])
+def test_nothing_is_announced_that_a_tenant_admins_daemon_cannot_alert_about(cleanup, broker, clusters):
+    broker.override(TOPOLOGY["runtime_configuration"], status=401, body='{"reason":"requires super-user access"}')
+    with Polled(broker, poll={"interval": "1h"}) as daemon:
+        broker.clear_overrides()
+        if len(clusters) > 1:
+            broker.override(TOPOLOGY["policies"], body=json.dumps({"replication_clusters": clusters}))
+        cleanup.plan(arguments=[*daemon.named, "--include", "replicated"], approve=False)
+        result = cleanup.run(*daemon.named, *NIGHTLY)
+    assert len(broker.property_puts) == (len(clusters) == 1), result
+    assert (result.code, "super-user" in result.err) == ((0, False) if len(clusters) == 1 else (1, True)), result
